@@ -2,13 +2,15 @@
 
 import { showMessage } from './messages.tsx';
 
-/** `name` says what the text is, such as `the link`. */
-export async function copyText(name: string, text: string): Promise<void> {
+/** `name` says what the text is, such as `the link`. Rejects if `text` is a promise that rejects. */
+export async function copyText(name: string, text: string | Promise<string>): Promise<void> {
   try {
-    await navigator.clipboard.writeText(text);
+    // Safari allows a copy only during the press, so a text that is still loading is handed over as a promise.
+    if (typeof text === 'string') await navigator.clipboard.writeText(text);
+    else await navigator.clipboard.write([new ClipboardItem({ 'text/plain': text })]);
   } catch {
     // Browsers offer `navigator.clipboard` only over HTTPS.
-    if (!copyBySelection(text))
+    if (!copyBySelection(await text))
       return showMessage(`The browser has refused to copy ${name}.`, { isProblem: true });
   }
   showMessage(`Copied ${name}.`);

@@ -267,6 +267,24 @@ describe.skipIf(CHROMIUM === '')('a page with old data', () => {
     await expectCovered(name, isAnas, SEEN);
   });
 
+  it('Copy as Markdown tells the incident as it is at the press', async () => {
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    // Without the event stream, the page never learns that the alerts have resolved.
+    await page.route('**/v1/events*', () => undefined, { times: 1 });
+    const labels = { alertname: 'Brief', host: 'web-1' };
+    await fire('Brief', ['web-1']);
+    await open(incidentOf(labels));
+    await button('Copy as Markdown').waitFor();
+    await post('api/v2/alerts', [{ labels, endsAt: new Date().toISOString() }]);
+
+    await button('Copy as Markdown').click();
+
+    await expectMessage(page, 'Copied the incident as Markdown.');
+    const markdown = await page.evaluate<string>('navigator.clipboard.readText()');
+    expect(markdown).toContain('resolved');
+    expect(markdown).not.toMatch(/still (?:fired|went on)/);
+  });
+
   it('the keys of the list act on the whole group', async () => {
     const name = await openOld('group');
     for (const key of ['j', 'a']) await page.keyboard.press(key, { delay: 100 });

@@ -17,11 +17,12 @@ import { Command } from '../../../components/command.tsx';
 import { copyText } from '../../../components/copy-text.ts';
 import { Empty, Loading, Outages, Problem } from '../../../components/notices.tsx';
 import { IncidentGraph } from '../../../components/plots/incident-graph.tsx';
+import { showError } from '../../../components/show-error.ts';
 import { serverUrl } from '../../../core/address.ts';
 import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
 import { pastPoint, pastUrl } from '../../../core/past.ts';
-import { RequestError } from '../../../core/request.ts';
+import { read, RequestError } from '../../../core/request.ts';
 import { go, linkTo } from '../../../core/router.ts';
 import { inPageZone, now, zoneName, zoneOffsetAt } from '../../../core/time.ts';
 import { Before } from '../../alerts/detail/before.tsx';
@@ -191,7 +192,10 @@ function CopyMarkdown({ incident, kind }: CopyMarkdownProps) {
       url: serverUrl('').replace(/\/$/, ''),
       zone: { name: zoneName(), offsetAt: zoneOffsetAt },
     };
-    void copyText('the incident as Markdown', incidentMarkdown(incident, options));
+    // The page's own copy of the document can be many seconds old, and a postmortem would keep its mistakes.
+    const current = read(resource('/history/incidents/{id}', { id: incident.id }));
+    const markdown = current.then((document) => incidentMarkdown(document, options));
+    copyText('the incident as Markdown', markdown).catch(showError);
   };
   return (
     <Button kind={kind} icon="copy" onClick={copy}>
