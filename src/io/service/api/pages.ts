@@ -22,6 +22,12 @@ export const pageRequestSchema = z.object({
     .describe(
       'The id of an incident, to which the page adds a responder. The page gets it as the label `incident`. Only the form of the id is checked, so that a page never waits for the history.',
     ),
+  requestId: z
+    .string()
+    .optional()
+    .describe(
+      'A random text. If you send the same body with the same `requestId` again, no second page opens.',
+    ),
 });
 
 export type PageRequest = z.infer<typeof pageRequestSchema>;

@@ -285,6 +285,25 @@ describe.skipIf(CHROMIUM === '')('a page with old data', () => {
     expect(markdown).not.toMatch(/still (?:fired|went on)/);
   });
 
+  it('Page now opens one page if its answer is lost and the user presses again', async () => {
+    await open('on-call?to=ben');
+    await page.getByLabel('Message').fill('Please call');
+    let posts = 0;
+    await page.route('**/v1/pages', (route) =>
+      route.request().method() === 'POST' && posts++ === 0
+        ? route.fetch().then(() => route.abort())
+        : route.continue(),
+    );
+    await button('Page now').click();
+    await textOf(page.getByRole('dialog')).toContain('The server does not answer.');
+
+    await button('Page now').click();
+
+    await expectMessage(page, 'Paging ben.');
+    expect(await get('tocsin/v1/pages')).toMatchObject({ pages: [{ summary: 'Please call' }] });
+    await post('tocsin/v1/alerts/close', { filter: '{alertname="TocsinPage"}', author: 'ana' });
+  });
+
   it('the keys of the list act on the whole group', async () => {
     const name = await openOld('group');
     for (const key of ['j', 'a']) await page.keyboard.press(key, { delay: 100 });

@@ -3,6 +3,7 @@
  * serves `/alerts/close`, which closes such pages and the alerts of intakes.
  */
 
+import { hash } from 'node:crypto';
 import type { Context } from 'hono';
 import { bad, good, type Parsed } from '#base/lib/parsed.ts';
 import { counted } from '#base/lib/text/counted.ts';
@@ -73,10 +74,14 @@ async function postPage(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
     const message = `not accepted: the cluster has ${PAGES_MAX} open or recently closed pages; close some, and retry later`;
     return problem(c, 429, message);
   }
-  const { incident, ...page } = posted.value;
+  const { incident, requestId, ...page } = posted.value;
+  // A repeated request gets the same labels, and the fold ignores a page that exists. A corrected text opens a new page.
+  const id = requestId
+    ? hash('sha256', JSON.stringify([requestId, page]))
+    : random.uuid().replaceAll('-', '');
   const labels = labelsFrom([
     ['alertname', PAGE_ALERT_NAME],
-    ['id', random.uuid().replaceAll('-', '').slice(-12)],
+    ['id', id.slice(-12)],
     ['to', page.to],
     ...(incident === undefined ? [] : [[INCIDENT_LABEL, incident] as const]),
   ]);
@@ -104,10 +109,10 @@ function readPostedPage(body: unknown): Parsed<PageRequest> {
   if (!summary.ok) return summary;
   const author = readAuthor(parsed.data.author, 'say who pages');
   if (!author.ok) return author;
-  const { incident, to } = parsed.data;
+  const { incident, requestId, to } = parsed.data;
   if (incident !== undefined && parseIncidentAddress(incident) === null)
     return bad('incident is not the id of an incident', INCIDENT_ID_HINT);
-  return good({ to, summary: summary.value, author: author.value, incident });
+  return good({ to, summary: summary.value, author: author.value, incident, requestId });
 }
 
 async function deletePage(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {

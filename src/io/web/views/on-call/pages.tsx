@@ -50,15 +50,14 @@ interface PageDialogProps extends PageButtonProps {
   readonly onClose: () => void;
 }
 
-export function PageDialog({
-  incident,
-  targets,
-  to: first = '',
-  onClose,
-  onPaged,
-}: PageDialogProps) {
+export function PageDialog(props: PageDialogProps) {
+  const { targets, to: first = '', onClose, onPaged } = props;
+  // The incident's title changes when alerts join it, but a second press must send the same request.
+  const [incident] = useState(props.incident);
   const [to, setTo] = useState(first);
   const [summary, setSummary] = useState('');
+  // If the answer is lost and the user presses again, this id keeps the server from opening a second page.
+  const [requestId] = useState(() => crypto.getRandomValues(new Uint32Array(4)).join('-'));
   const { isBusy, problem, run } = useAction();
   // The end of a shift causes no event, so the courses are polled too.
   const {
@@ -75,6 +74,7 @@ export function PageDialog({
       summary: responderSummary(incident?.title ?? '', summary),
       author,
       incident: incident?.address,
+      requestId,
     };
     const answer = await call('POST /pages', { body });
     const [warning] = answer.warnings ?? [];

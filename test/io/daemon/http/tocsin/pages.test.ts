@@ -53,6 +53,19 @@ it.each([
   expect(pages.map(({ expiresAt }) => Date.parse(expiresAt))).toEqual([NOON + minutes * 60_000]);
 });
 
+it('a repeated request opens no second page, unless its id or its text differs', async () => {
+  const harness = await firing();
+  const open = async (body: object) =>
+    ((await harness.post(PAGES, { ...PAGE, requestId: 'one', ...body })).json() as OpenedPage)
+      .fingerprint;
+
+  expect(await open({})).toBe(await open({}));
+  await open({ requestId: 'two' });
+  await open({ summary: 'help, corrected' });
+
+  expect(((await harness.get(PAGES)).json() as PageList).pages).toHaveLength(3);
+});
+
 describe('POST /escalations/next', () => {
   it('ends the acknowledgement, and answers with the step that was taken', async () => {
     const harness = await firing();
