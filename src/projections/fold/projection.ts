@@ -188,6 +188,14 @@ export class Projection {
     return tx.transitions;
   }
 
+  /** Makes a change that no command stands for, as if it were an entry. Use it only on a throw-away copy of a state. */
+  *suppose(index: number, at: number, change: (tx: Transaction) => void): Interruptible<void> {
+    const tx = new Transaction(this.#state, this.#series, { index, at });
+    change(tx);
+    yield* reviewGroups(tx);
+    this.#state = yield* tx.finish();
+  }
+
   /** Folds the entry at `index`. Throws `UnsupportedReducerVersion` when this build is too old for the log. */
   fold(index: number, batch: Batch): Applied {
     return runToCompletion(this.foldInterruptibly(index, batch));

@@ -133,7 +133,10 @@ describe.skipIf(CHROMIUM === '')('the outage of a receiver, in a browser', () =>
     await page.getByText('env="<b>test</b>"').waitFor();
     await page.keyboard.type('/severity=critical');
     const outcome = textOf(page.locator('.outcome'));
-    await outcome.toMatch(/chat webhook Policy ops.* ana .*after 1h\. ben/);
+    await outcome.toMatch(/chat Policy ops/);
+    await textOf(page.locator('.forecast')).toMatch(
+      /ana A page by webhook, from step 1 of the policy ops.*After 1h.*ben A page by webhook, from step 2/,
+    );
     await textOf(page.locator('.branch.taken')).toContain('severity="critical"');
     expect(await hashOf(page)).toBe('#/routing?labels=severity%3Dcritical');
     await expectUsableOnScreens(page);

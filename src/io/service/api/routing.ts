@@ -110,6 +110,37 @@ const takenRouteSchema = routeSchema.extend({
 
 export type TakenRoute = z.infer<typeof takenRouteSchema>;
 
+const forecastMessageSchema = z.object({
+  afterMs: z.number().describe('How long from now the message would be sent.'),
+  receiver: z.string().describe('The name of a person or a receiver.'),
+  integration: z.string(),
+  isQuiet: z.boolean().describe('Whether the message makes no sound.'),
+  policy: z.string().nullable().describe('Null unless a step of a policy sends the message.'),
+  step: z.number().nullable(),
+});
+
+export type ForecastMessage = z.infer<typeof forecastMessageSchema>;
+
+const forecastSchema = z.object({
+  isFiring: z.boolean().describe('Whether an alert with exactly these labels fires already.'),
+  ack: z
+    .object({ author: z.string(), isHeld: z.boolean() })
+    .nullable()
+    .describe(
+      'Who has acknowledged the alert. With `isHeld`, who has acknowledged a similar alert.',
+    ),
+  messages: z
+    .array(forecastMessageSchema)
+    .readonly()
+    .describe('The messages in the order of time, without reminders and repeated steps.'),
+  endsAfterMs: z.number().describe('How far the forecast has looked ahead.'),
+  isComplete: z
+    .boolean()
+    .describe('False if the forecast ends before each policy of the alert has had a whole round.'),
+});
+
+export type Forecast = z.infer<typeof forecastSchema>;
+
 export const subscriptionDraftSchema = z.object({
   subscription: z
     .record(z.string(), z.unknown())
@@ -213,6 +244,8 @@ const subscriptionPreviewSchema = z.lazy(() =>
 
 export type SubscriptionPreview = z.infer<typeof subscriptionPreviewSchema>;
 
+const LABEL = inQuery('label', 'NAME=VALUE, repeated for each label of the alert.');
+
 export const ROUTING_OPERATIONS = {
   list: {
     method: 'GET',
@@ -228,8 +261,18 @@ export const ROUTING_OPERATIONS = {
     scope: 'read',
     hasPast: true,
     summary: 'The routes that an alert with the given labels would take. It sends nothing.',
-    parameters: [inQuery('label', 'NAME=VALUE, repeated for each label of the alert.')],
+    parameters: [LABEL],
     answer: json(z.array(takenRouteSchema)),
+  },
+  forecast: {
+    method: 'GET',
+    path: '/routing/forecast',
+    scope: 'read',
+    hasPast: true,
+    summary:
+      'Who would be notified of an alert with the given labels, and when, if nobody answered. It sends nothing.',
+    parameters: [LABEL],
+    answer: json(forecastSchema),
   },
   previewSubscription: {
     method: 'POST',

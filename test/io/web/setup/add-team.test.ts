@@ -112,6 +112,11 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
       await policiesOf('team=paymnts', 'severity=critical'),
       await policiesOf('severity=warning'),
     ]).toEqual([['payments'], ['payments-can-wait'], ['platform'], ['platform-can-wait']]);
+    const routing = await open('ana', '#/routing?labels=team%3Dpayments,severity%3Dcritical');
+    await textOf(routing.page.locator('.forecast')).toMatch(
+      /^At once gita A page .*After 15m hugo .*After 30m (?:ana|ben) .* step 1 of the policy platform/,
+    );
+    await routing.look('routing-forecast');
     expect(await api('tocsin/v1/definitions/teams')).toMatchObject([
       { name: 'payments', definition: { people: ['gita', 'hugo'] } },
       { name: 'platform', definition: { people: ['ana', 'ben'] } },

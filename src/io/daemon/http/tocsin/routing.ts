@@ -1,9 +1,10 @@
-/** Serves `GET /routing`, `GET /routing/match` and `POST /subscription-preview`. */
+/** Serves `GET /routing`, `GET /routing/match`, `GET /routing/forecast` and `POST /subscription-preview`. */
 
 import type { Context } from 'hono';
-import { labelsFrom } from '#commands/labels.ts';
+import { labelsFrom, type Labels } from '#commands/labels.ts';
 import { LIMITS } from '#commands/limits.ts';
 import { API } from '#service/api/operations.ts';
+import { forecastOf } from '#service/queries/notifications/forecast.ts';
 import { listRouting, takenRoutes } from '#service/queries/notifications/routing.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
@@ -18,10 +19,25 @@ export function routingRoutes(serve: Serve, modules: HttpModules): void {
     c.json(await c.get('work').steps(listRouting(stateAtTime(modules)))),
   );
   serve(API.routing.match, getMatch);
+  serve(API.routing.forecast, getForecast);
   serve(API.routing.previewSubscription, postSubscriptionPreview);
 }
 
 async function getMatch(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const labels = askedLabels(c);
+  if (labels instanceof Response) return labels;
+  return jsonList(c, await c.get('work').steps(takenRoutes(stateAtTime(modules), labels)));
+}
+
+async function getForecast(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const labels = askedLabels(c);
+  if (labels instanceof Response) return labels;
+  const task = forecastOf(stateAtTime(modules), modules.node.view().index, labels);
+  return c.json(await c.get('work').steps(task));
+}
+
+/** Returns the labels in the query, or the response that refuses them. */
+function askedLabels(c: Context<HttpEnv>): Labels | Response {
   const texts = new QueryText(c.req.url).all('label');
   if (texts.length > LIMITS.labelsPerAlert)
     return problem(c, 400, `an alert has at most ${LIMITS.labelsPerAlert} labels`);
@@ -34,6 +50,5 @@ async function getMatch(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
       return problem(c, 400, `the label ${JSON.stringify(name)} is given twice: remove one`);
     values.set(name, text.slice(end + 1));
   }
-  const task = takenRoutes(stateAtTime(modules), labelsFrom(values));
-  return jsonList(c, await c.get('work').steps(task));
+  return labelsFrom(values);
 }

@@ -100,7 +100,7 @@ function* subtree(node: RouteNode): Generator<RouteNode> {
   for (const child of node.children) yield* subtree(child);
 }
 
-function isOfIntake({ parent, route }: RouteNode): boolean {
+export function isOfIntake({ parent, route }: RouteNode): boolean {
   return route.intake !== undefined || (parent !== null && isOfIntake(parent));
 }
 

@@ -1,26 +1,98 @@
-/** Says who would be notified on each route that an alert takes, and what would mute the alert. */
+/** Shows the server's forecast of who would be notified of an alert, and the routes that the alert takes. */
 
-import type { ListedPolicy, ListedRoute, RoutingAnswer, TakenRoute } from '#service/api/routing.ts';
+import type {
+  Forecast,
+  ForecastMessage,
+  ListedRoute,
+  RoutingAnswer,
+  TakenRoute,
+} from '#service/api/routing.ts';
 import { Fact } from '../../components/fact.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { NameLink } from '../../components/name-link.tsx';
+import { channelName } from '../../core/integrations.ts';
 import { recipientsOf } from '../../core/recipients.ts';
 import { linkTo } from '../../core/router.ts';
 import { spanText } from '../../core/time.ts';
 import { hasReceiver, Matchers, Recipient } from './parts.tsx';
 
-interface OutcomeProps {
+interface MessagesProps {
+  readonly forecast: Forecast;
+  readonly routing: RoutingAnswer;
+}
+
+export function Messages({ forecast, routing }: MessagesProps) {
+  const { ack, endsAfterMs, isComplete, isFiring, messages } = forecast;
+  return (
+    <>
+      <h2>Who would be notified</h2>
+      <p class="soft small">
+        {isFiring && 'This alert fires already. '}The forecast assumes that nobody answers, and that
+        the other alerts keep firing.
+      </p>
+      {ack !== null && (
+        <p>
+          {ack.isHeld && 'The alert is held, because '}
+          <bdi>{ack.author}</bdi> has acknowledged {ack.isHeld ? 'a similar alert' : 'this alert'}.
+        </p>
+      )}
+      {messages.length === 0 ? (
+        <Mark tone="warn" icon="warning">
+          Nobody is notified
+        </Mark>
+      ) : (
+        <dl class="facts forecast">
+          {messages.map((message, i) => (
+            <Message key={i} message={message} routing={routing} />
+          ))}
+        </dl>
+      )}
+      {!isComplete && <p class="soft small">The forecast ends after {spanText(endsAfterMs)}.</p>}
+    </>
+  );
+}
+
+interface MessageProps {
+  readonly message: ForecastMessage;
+  readonly routing: RoutingAnswer;
+}
+
+function Message({ message, routing }: MessageProps) {
+  const { afterMs, integration, isQuiet, policy, receiver, step } = message;
+  const isPage = !isQuiet && recipientsOf(routing).get(receiver)?.isPerson === true;
+  return (
+    <Fact name={afterMs < 1_000 ? 'At once' : `After ${spanText(afterMs)}`}>
+      <Recipient name={receiver} routing={routing} />
+      <p class="soft small">
+        {isPage ? 'A page' : 'A message'} by {channelName(integration)}
+        {isQuiet && ', without a sound'}
+        {policy !== null && (
+          <>
+            , from step {step} of the policy <bdi>{policy}</bdi>
+          </>
+        )}
+      </p>
+    </Fact>
+  );
+}
+
+interface TakenRoutesProps {
   readonly taken: readonly TakenRoute[];
   readonly routing: RoutingAnswer;
 }
 
-export function Outcome({ routing, taken }: OutcomeProps) {
+export function TakenRoutes({ routing, taken }: TakenRoutesProps) {
+  // A route without a channel and a policy matters only if the alert has no better route.
+  const notifying = taken.filter(
+    ({ escalation, receiver }) =>
+      escalation !== null || recipientsOf(routing).get(receiver)?.integrations.length !== 0,
+  );
   return (
     <>
-      <h2>Who would be notified</h2>
+      <h2>Its routes</h2>
       <ul class="outcome">
-        {taken.map((route) => (
+        {(notifying.length > 0 ? notifying : taken).map((route) => (
           <li key={route.id}>
             <Taken route={route} routing={routing} />
           </li>
@@ -36,14 +108,13 @@ interface TakenProps {
 }
 
 function Taken({ route, routing }: TakenProps) {
-  const policy = routing.escalations.find(({ name }) => name === route.escalation);
   const isMuted = route.mutedBy.length > 0;
   return (
     <dl class="facts">
       {isMuted && (
         <Fact name="Muted">
           <Mark tone="warn" icon="silences">
-            nobody is notified now
+            this route notifies nobody now
           </Mark>
           {route.mutedBy.map((cause) => (
             <p key={cause.kind + cause.subject}>
@@ -55,35 +126,18 @@ function Taken({ route, routing }: TakenProps) {
       {route.subscription !== undefined && (
         <Fact name="Subscription">
           <NameLink kind="subscriptions" name={route.subscription} />
-          {route.yieldedBy !== undefined && (
-            <p class="soft small">
-              It takes the alert in place of the catch-all <bdi>{route.yieldedBy.join(', ')}</bdi>.
-            </p>
-          )}
-          {route.isBesideTeam && (
-            <p class="soft small">
-              This catch-all takes the alert too, because the alert's team cannot be reached now.
-            </p>
-          )}
         </Fact>
       )}
       {hasReceiver(route) && (
         <Fact name="Receiver">
-          <Recipient name={route.receiver} routing={routing} hasTypes />
+          <Recipient name={route.receiver} routing={routing} />
         </Fact>
       )}
-      {policy && (
+      {route.escalation !== null && (
         <Fact name="Policy">
-          <bdi>{policy.name}</bdi>, until somebody acknowledges
-          <Steps policy={policy} routing={routing} />
+          <NameLink kind="escalations" name={route.escalation} />
         </Fact>
       )}
-      <Fact name="When">
-        {route.groupWaitMs === 0 ? 'At once' : `After ${spanText(route.groupWaitMs)}`} in a new
-        group, and within {spanText(route.groupIntervalMs)} in an existing group.
-        {hasReceiver(route) &&
-          ` The receiver is reminded every ${spanText(route.repeatIntervalMs)}.`}
-      </Fact>
       <Fact name="Group">
         {Object.keys(route.group).length > 0 ? <Labels labels={route.group} /> : 'No labels'}
       </Fact>
@@ -120,44 +174,4 @@ function matchersAlong(
 ): ListedRoute['matchers'] {
   const above = routing.routes.find(({ id }) => id === parent);
   return above === undefined ? matchers : [...matchersAlong(above, routing), ...matchers];
-}
-
-interface StepsProps {
-  readonly policy: ListedPolicy;
-  readonly routing: RoutingAnswer;
-}
-
-/** Lists the steps of a policy with the people who are on call now. */
-function Steps({ policy: { steps }, routing }: StepsProps) {
-  return (
-    <ol class="policy-steps">
-      {steps.map(({ notify, recipients, waitMs }, i) => {
-        const schedules = notify.filter((name) => !recipientsOf(routing).has(name));
-        const isLast = i === steps.length - 1;
-        return (
-          <li key={i}>
-            {recipients.map((name) => (
-              <Recipient key={name} name={name} routing={routing} hasTypes />
-            ))}
-            {recipients.length === 0 && (
-              <Mark tone="warn" icon="warning">
-                nobody
-              </Mark>
-            )}
-            <p class="soft small">
-              {schedules.length > 0 && (
-                <>
-                  The step notifies whoever is on call in <bdi>{schedules.join(', ')}</bdi>.{' '}
-                </>
-              )}
-              {!isLast &&
-                (recipients.length === 0
-                  ? 'The next step follows at once.'
-                  : `The next step follows after ${spanText(waitMs ?? 0)}.`)}
-            </p>
-          </li>
-        );
-      })}
-    </ol>
-  );
 }

@@ -29,18 +29,15 @@ export function hasReceiver({ receiver }: ListedRoute): boolean {
 interface RecipientProps {
   readonly name: string;
   readonly routing: RoutingAnswer;
-  /** Whether to show the types of the integrations. */
-  readonly hasTypes?: boolean;
 }
 
-export function Recipient({ hasTypes, name, routing }: RecipientProps) {
+export function Recipient({ name, routing }: RecipientProps) {
   const recipient = recipientsOf(routing).get(name);
   return (
     <span class="recipient">
       <strong>
         <bdi>{name}</bdi>
       </strong>
-      {hasTypes && <span class="soft">{[...new Set(recipient?.integrations)].join(', ')}</span>}
       {recipient?.integrations.length === 0 && (
         <Mark tone="calm" icon="silences">
           has no channel

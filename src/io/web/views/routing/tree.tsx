@@ -59,10 +59,9 @@ export function Trees({ routing, taken }: TreesProps) {
         <section class="card" aria-label="Subscriptions">
           <h2>Subscriptions</h2>
           <p class="soft small">
-            An alert also takes every subscription that it matches
+            An alert also takes every subscription that it matches.
             {subscriptions.some(({ otherwise }) => otherwise) &&
-              ', except a catch-all that leaves the alert to another subscription'}
-            .
+              ' Only a catch-all may join later, or not at all.'}
           </p>
           <Branches routes={subscriptions} tree={tree} />
         </section>
@@ -133,7 +132,7 @@ function settingsOf(route: ListedRoute, parent: ListedRoute | undefined): readon
   const inherited = parent === undefined ? [] : groupingOf(parent);
   return [
     ...(route.continue ? ['continues to the next route'] : []),
-    ...(route.otherwise ? ['catch-all: only if no other subscription can wake somebody'] : []),
+    ...(route.otherwise ? ['catch-all'] : []),
     ...groupingOf(route).filter((text) => !inherited.includes(text)),
     ...route.muteTimeIntervals.map((name) => `muted in ${name}`),
     ...(route.activeTimeIntervals.length > 0

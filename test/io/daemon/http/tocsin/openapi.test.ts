@@ -175,6 +175,7 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
   'GET /silences/{id}': { path: '/silences/fresh-1' },
   'GET /alerts': { path: '/alerts?fingerprint=0000000000000000' },
   'GET /routing/match': { path: '/routing/match?label=alertname%3DQuiet' },
+  'GET /routing/forecast': { path: '/routing/forecast?label=alertname%3DQuiet' },
   'GET /alerts/details': { path: '/alerts/details' },
   'GET /notifications/{id}/message': { path: '/notifications/6.0/message' },
   'GET /checks/{name}': { path: '/checks/Slow' },

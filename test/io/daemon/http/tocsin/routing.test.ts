@@ -3,7 +3,11 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import type { RoutingAnswer, TakenRoute } from '../../../../../src/io/service/api/routing.ts';
+import type {
+  Forecast,
+  RoutingAnswer,
+  TakenRoute,
+} from '../../../../../src/io/service/api/routing.ts';
 import { lostPolicies } from '../../../../../src/io/web/views/definitions/editor/lost-policies.ts';
 import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { NOON, openHarness, type ApiHarness } from '../harness.ts';
@@ -91,6 +95,27 @@ it('uses the own routes of the check that alertname names', async () => {
     { ownRouteOf: 'OfApi', escalation: 'own', group: { alertname: 'OfApi' } },
   ]);
   expect(await match(harness, 'alertname=OfFile')).toMatchObject([{ ownRouteOf: 'OfFile' }]);
+});
+
+it.for([
+  [
+    ['alertname=OfApi', 'severity=critical'],
+    ['ben', 'chat'],
+  ],
+  [['alertname=OfFile'], ['db']],
+  [
+    ['alertname=A', 'severity=critical'],
+    ['ana', 'chat', 'ana', 'ben'],
+  ],
+])('forecasts the messages for %j, and changes nothing', async ([labels = [], receivers]) => {
+  const harness = await open();
+  const before = harness.node.view();
+  const query = labels.map((each) => `label=${each}`).join('&');
+
+  const answer = await harness.get(`/tocsin/v1/routing/forecast?${query}`);
+
+  expect((answer.json() as Forecast).messages.map(({ receiver }) => receiver)).toEqual(receivers);
+  expect(harness.node.view().state).toBe(before.state);
 });
 
 it('says what would mute the alert, and which integration fails', async () => {
