@@ -12,7 +12,8 @@ import {
   withBound,
   withCondition,
   withFollowingSummary,
-  withLevelsToggled,
+  withLevels,
+  withoutLevels,
   withoutRoute,
   withNotified,
   withSummary,
@@ -40,10 +41,23 @@ describe('a draft', () => {
     expect(high?.value).toBeGreaterThan(greatest);
   });
 
-  it('gains and loses levels with its recovery', () => {
-    const levelled = withLevelsToggled({ above: 80, recover: 70, severity: 'page' });
-    expect(levelled).toEqual({ above: { warning: 80, critical: 95 }, recover: { warning: 70 } });
-    expect(withLevelsToggled(levelled)).toEqual({ above: 80, recover: 70 });
+  it.each([
+    [{ above: 90, severity: 'critical' }, { above: { warning: 70, critical: 90 } }],
+    [{ above: 90 }, { above: { warning: 70, critical: 90 } }],
+    [{ below: 10, labels: { severity: 'P1' } }, { below: { warning: 12, P1: 10 } }],
+    [{ above: 80, severity: 'warning' }, { above: { warning: 80, critical: 95 } }],
+    [{ outside: [100, 110] }, { outside: { warning: [102, 108], critical: [100, 110] } }],
+    [
+      { above: 80, recover: 70, severity: 'page', labels: { team: 'db' } },
+      { above: { warning: 65, page: 80 }, recover: { page: 70 }, labels: { team: 'db' } },
+    ],
+  ])('keeps the severity of the threshold of %j when it gains levels', (check, levelled) => {
+    expect(withLevels(check)).toEqual(levelled);
+  });
+
+  it('keeps its highest level when it loses its levels', () => {
+    const check = { below: { critical: 5, warning: 20 }, recover: { critical: 8, warning: 25 } };
+    expect(withoutLevels(check)).toEqual({ below: 5, recover: 8, severity: 'critical' });
   });
 
   it('notifies every chosen receiver, and the routing tree only without one', () => {

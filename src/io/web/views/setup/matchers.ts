@@ -7,6 +7,11 @@ const INFO_WORDS = 'info|information|informational|debug|none|p5|sev5';
 
 /** Matches the severities that mean a warning or less, in upper or lower case. */
 export const WARNING_OR_LESS = `severity=~"(?i)${WARNING_WORDS}|${INFO_WORDS}"`;
+
+export function isWarningOrLess(severity: string): boolean {
+  return `${WARNING_WORDS}|${INFO_WORDS}`.split('|').includes(severity.toLowerCase());
+}
+
 /** Matches every other severity, also an unknown or a missing severity. */
 const ABOVE_WARNING = WARNING_OR_LESS.replace('=~', '!~');
 

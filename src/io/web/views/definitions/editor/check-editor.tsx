@@ -17,7 +17,8 @@ import {
   withCondition,
   withFollowingSummary,
   withKey,
-  withLevelsToggled,
+  withLevels,
+  withoutLevels,
   type Extent,
 } from './draft.ts';
 import { useEditing, type Subject } from './editing.ts';
@@ -245,7 +246,7 @@ function ConditionFields({
           <Button
             kind="quiet"
             icon={hasLevels ? 'cross' : 'plus'}
-            onClick={() => form.change(withLevelsToggled)}
+            onClick={() => form.change(hasLevels ? withoutLevels : withLevels)}
           >
             {hasLevels ? 'Remove levels' : 'Add levels'}
           </Button>

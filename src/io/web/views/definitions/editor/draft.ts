@@ -7,6 +7,7 @@
 import type { Extent } from '#base/lib/graph/axes.ts';
 import { roundStep, snapToStep, tidy } from '#base/lib/graph/numbers.ts';
 import { capitalized } from '#base/lib/text/capitalized.ts';
+import { isWarningOrLess } from '../../setup/matchers.ts';
 import { isMap, type Definition } from '../words.ts';
 
 export const CONDITIONS = ['above', 'below', 'outside', 'missing'] as const;
@@ -27,7 +28,11 @@ export interface Bound {
 
 /** Returns a copy of `map` with `key` set to `value`. Undefined removes the key. */
 export function withKey(map: Definition, key: string, value: unknown): Definition {
-  const entries = Object.entries({ ...map, [key]: value });
+  return withKeys(map, { [key]: value });
+}
+
+function withKeys(map: Definition, values: Definition): Definition {
+  const entries = Object.entries({ ...map, ...values });
   return Object.fromEntries(entries.filter(([, each]) => each !== undefined));
 }
 
@@ -110,26 +115,53 @@ function beyond([least, greatest]: Extent): Extent {
 }
 
 /**
- * Adds or removes levels. A single threshold becomes `warning`, and a `critical` threshold is added beyond it. When
- * levels are removed, the first level's threshold is kept.
+ * Splits a single threshold into two levels. The threshold keeps its severity, so what has paged still pages. A warning
+ * gets the level `critical` beyond it. Any other threshold, also one without a severity, gets the level `warning` before it.
  */
-export function withLevelsToggled(check: Definition): Definition {
+export function withLevels(check: Definition): Definition {
   const key = conditionOf(check) ?? 'above';
-  const given = check[key];
-  const { recover } = check;
-  if (isMap(given)) {
-    const [level = '', first] = Object.entries(given)[0] ?? [];
-    const end = isMap(recover) ? recover[level] : undefined;
-    return withKey(withKey(check, key, first), 'recover', end);
-  }
-  const farther = boundsOf(check).map(({ side, value }) => {
-    const distance = Math.abs(Number(value)) / 5 || 1;
-    const far = (Number(value) || 0) + (side === 'above' ? distance : -distance);
+  const labels = isMap(check['labels']) ? check['labels'] : {};
+  const severity = fieldText(check['severity'] ?? labels['severity']) || 'critical';
+  const levels = isWarningOrLess(severity)
+    ? { [severity]: check[key], critical: movedThreshold(check, 'beyond') }
+    : { warning: movedThreshold(check, 'before'), [severity]: check[key] };
+  const otherLabels = withKey(labels, 'severity', undefined);
+  return withKeys(check, {
+    [key]: levels,
+    severity: undefined,
+    labels: Object.keys(otherLabels).length > 0 ? otherLabels : undefined,
+    recover: 'recover' in check ? { [severity]: check['recover'] } : undefined,
+  });
+}
+
+/** Returns the single threshold of a check, moved by about a fifth. */
+function movedThreshold(check: Definition, direction: 'before' | 'beyond'): unknown {
+  const bounds = boundsOf(check);
+  const [low = 0, high] = bounds.map(({ value }) => Number(value));
+  const moved = bounds.map(({ side, value }) => {
+    // The two ends of `outside` must not cross, so they move by a part of the range between them.
+    const distance = Math.abs(high === undefined ? Number(value) : high - low) / 5 || 1;
+    const isUpward = (side === 'above') === (direction === 'beyond');
+    const far = (Number(value) || 0) + (isUpward ? distance : -distance);
     return snapToStep(far, roundStep(distance / 2));
   });
-  const levels = { warning: given, critical: key === 'outside' ? farther : farther[0] };
-  const levelled = withKey(withKey(check, key, levels), 'severity', undefined);
-  return recover === undefined ? levelled : withKey(levelled, 'recover', { warning: recover });
+  return high === undefined ? moved[0] : moved;
+}
+
+/** Keeps only the highest level of a check, with its threshold and its severity, so what has paged still pages. */
+export function withoutLevels(check: Definition): Definition {
+  const key = conditionOf(check) ?? 'above';
+  const { [key]: levels, recover } = check;
+  const rank = ({ side, value }: Bound): number => (side === 'above' ? 1 : -1) * Number(value);
+  const highest = boundsOf(check)
+    .filter(({ position }) => position !== 0)
+    .toSorted((a, b) => rank(b) - rank(a))[0];
+  const severity = highest?.level ?? '';
+  return withKeys(check, {
+    [key]: isMap(levels) ? levels[severity] : levels,
+    severity,
+    recover: isMap(recover) ? recover[severity] : undefined,
+  });
 }
 
 const ENDINGS = { above: 'High', below: 'Low', outside: 'OutOfRange', missing: 'Missing' } as const;
