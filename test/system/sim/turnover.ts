@@ -205,6 +205,10 @@ export const SCENARIOS = {
     await time.until(run.cluster.admit(gone, leader));
     if (gone.isAdmitted) throw new LawBroken('a removed member stays out', gone.name);
     await run.expectTrouble('removed', [gone], 5_000);
+    await run.pass(20_000);
+    const { members } = nodeOf(gone).status();
+    const down = members.find(({ health }) => health === 'down');
+    if (down !== undefined) throw new LawBroken('a removed member calls nobody down', down.name);
   },
 } satisfies Record<string, (run: Turnover) => Promise<void>>;
 

@@ -264,6 +264,7 @@ export class Node implements NodeHandle, PeerReceiver {
         nodeId,
         name: this.#options.name,
         ...this.#options.addresses(),
+        isRemoved: this.#parts.isolation.trouble()?.kind === 'removed',
         contactOf: (node) => this.#parts.health.shownContactOf(node),
         absenceOf: (node) => this.#parts.silent.absenceOf(node),
         clockOffsetMs: (node) => this.#parts.peers.clockOffsetMs(node),

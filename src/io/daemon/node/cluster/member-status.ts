@@ -14,6 +14,8 @@ export interface Self {
   readonly name: string;
   readonly http: string;
   readonly peer: string;
+  /** Whether this node was removed from the cluster. The members then refuse it, so their silence means nothing. */
+  readonly isRemoved: boolean;
   readonly contactOf: (node: NodeId) => Contact;
   readonly absenceOf: (node: NodeId) => Absence | null;
   readonly clockOffsetMs: (node: NodeId) => number | null;
@@ -22,6 +24,8 @@ export interface Self {
   readonly fitnessOf: (node: NodeId) => FitnessReport | null;
   readonly hasAccounts: (node: NodeId) => boolean;
 }
+
+const NO_CONTACT: Contact = { health: 'unknown', lag: null, silentMs: null };
 
 /** Returns the members' statuses, sorted by name. A node that has not joined a cluster yet lists only itself. */
 export function memberStatuses(
@@ -41,7 +45,7 @@ export function memberStatuses(
       peerAddress: isSelf ? self.peer : (row?.peer ?? ''),
       httpAddress: isSelf ? self.http : (row?.http ?? ''),
       role: roleIn(raft, nodeId),
-      ...self.contactOf(nodeId),
+      ...(self.isRemoved && !isSelf ? NO_CONTACT : self.contactOf(nodeId)),
       // During an election, no leader reports on the health of the member.
       ...(away !== null && { away, health: 'down' }),
       clockOffsetMs: isSelf ? 0 : self.clockOffsetMs(nodeId),
