@@ -218,6 +218,33 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     expect(complaints).toEqual([]);
   });
 
+  it('offers to become the catch-all if there is no first team', async () => {
+    const { api, open, policiesOf } = await start();
+    for (const kind of ['subscriptions', 'escalations'])
+      for (const name of ['on-call', 'can-wait'])
+        await api(`tocsin/v1/definitions/${kind}/${name}`, 'DELETE');
+    const { button, complaints, field, go, link, look, page, step } = await open(
+      'ana',
+      '#/setup/name',
+    );
+    await field('Name of the team').fill('payments');
+    for (const name of ['Add the team', 'Add gita', 'Save the rotation', 'Turn on paging'])
+      await button(name).click();
+    await link('Continue').click();
+    await button('Make this team the catch-all').waitFor();
+    await look('team-own-catch-all');
+    expect(await policiesOf('team=paymnts', 'severity=critical')).toEqual([]);
+
+    await button('Make this team the catch-all').click();
+
+    await textOf(step).toContain('The policy payments gets alerts that reach no other team.');
+    expect(await policiesOf('team=paymnts', 'severity=critical')).toEqual(['payments']);
+    expect(await policiesOf('team=payments', 'severity=critical')).toEqual(['payments']);
+    await go('#/on-call?show=teams&team=payments');
+    await textOf(page.getByRole('main')).toContain('As the catch-all');
+    expect(complaints).toEqual([]);
+  });
+
   longIt('names the only team in one step, and returns to its page after each change', async () => {
     const { api, open, policiesOf } = await start();
     const { button, complaints, field, link, look, page } = await open('ana', '#/on-call');

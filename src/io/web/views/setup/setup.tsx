@@ -95,8 +95,8 @@ const STEPS_OF_TEAM: readonly Step[] = [
   },
   {
     name: 'catch-all',
-    label: 'First team',
-    title: 'Avoid double pages',
+    label: 'Catch-all',
+    title: 'Who gets the other alerts',
     isDone: isCatchAllDone,
     Body: CatchAllStep,
   },

@@ -1,6 +1,7 @@
 /**
  * The last step of "Add a team". It offers to give the first team's subscriptions `otherwise`, so that the first team is
- * paged only for the alerts that no other team takes. It also names whoever else still gets the new team's alerts.
+ * paged only for the alerts that no other team takes. Without a first team, it offers to make the new team the catch-all. It also
+ * names whoever else still gets the new team's alerts.
  */
 
 import { Button } from '../../../components/button.tsx';
@@ -16,14 +17,19 @@ import { named } from '../names.ts';
 import { isForSomeAlerts } from '../own.ts';
 import { formLink, Onward, stepLink } from '../parts.tsx';
 import { FirstTeamForm } from './first-team-form.tsx';
-import { firstTeamOf, makeCatchAllsYield } from './first-team.ts';
+import { addCatchAll, catchAllPolicyOf, firstTeamOf, makeCatchAllsYield } from './first-team.ts';
 
 interface Props {
   readonly cluster: Cluster;
 }
 
 export function isCatchAllDone(cluster: Cluster): boolean {
-  return cluster.subscription !== undefined && firstTeamOf(cluster).unyielding.length === 0;
+  const hasCatchAll = catchAllPolicyOf(cluster) !== undefined;
+  return (
+    cluster.subscription !== undefined &&
+    hasCatchAll &&
+    firstTeamOf(cluster).unyielding.length === 0
+  );
 }
 
 export function CatchAllStep({ cluster }: Props) {
@@ -41,6 +47,27 @@ export function CatchAllStep({ cluster }: Props) {
           <a href={stepLink('alerts')}>Choose its alerts</a>
         </p>
         <Onward to="done" isDone={false} />
+      </>
+    );
+  }
+  if (unyielding.length === 0 && catchAllPolicyOf(cluster) === undefined) {
+    return (
+      <>
+        <p>
+          No team is the catch-all, so an alert with a wrong or missing label may page nobody. As
+          the catch-all, <bdi>{cluster.team?.name}</bdi> is paged for the alerts that reach no other
+          team.
+        </p>
+        <Problem message={problem} />
+        <Onward to="done" isDone={false}>
+          <Button
+            kind="primary"
+            disabled={isBusy}
+            onClick={() => run(() => addCatchAll(cluster).finally(cluster.refresh))}
+          >
+            Make this team the catch-all
+          </Button>
+        </Onward>
       </>
     );
   }
@@ -84,22 +111,25 @@ export function CatchAllStep({ cluster }: Props) {
 
 /** Says who gets the alerts that no team takes. */
 export function CatchAllSign({ cluster }: Props) {
-  const { catchAlls, policies, unyielding } = firstTeamOf(cluster);
-  const policy = <bdi>{policies[0]?.name}</bdi>;
+  const { policies, unyielding } = firstTeamOf(cluster);
+  const catchAll = catchAllPolicyOf(cluster);
   if (cluster.run === 'first') return null;
-  if (catchAlls.length === 0) {
+  if (unyielding.length > 0) {
     return (
       <Sign state="waiting">
-        The setup has made no catch-all, so an alert with a wrong or missing label may page nobody.
+        The policy <bdi>{policies[0]?.name}</bdi> also gets the alerts of this team.{' '}
+        <a href={stepLink('catch-all')}>Make it the catch-all</a>
       </Sign>
     );
   }
-  return unyielding.length === 0 ? (
-    <Sign state="done">The policy {policy} gets alerts that reach no other team.</Sign>
-  ) : (
+  return catchAll === undefined ? (
     <Sign state="waiting">
-      The policy {policy} also gets the alerts of this team.{' '}
-      <a href={stepLink('catch-all')}>Make it the catch-all</a>
+      No team is the catch-all, so an alert with a wrong or missing label may page nobody.{' '}
+      <a href={stepLink('catch-all')}>Make a catch-all</a>
+    </Sign>
+  ) : (
+    <Sign state="done">
+      The policy <bdi>{catchAll.name}</bdi> gets alerts that reach no other team.
     </Sign>
   );
 }

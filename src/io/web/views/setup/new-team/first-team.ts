@@ -2,10 +2,11 @@
 
 import type { DefinitionItem, DefinitionKind } from '#service/api/definitions.ts';
 import { mapsOf, textsOf } from '../../definitions/sentences.ts';
-import { QUIET_NAME } from '../choices.ts';
+import { QUIET_NAME, storedExclusions } from '../choices.ts';
 import type { Cluster } from '../cluster.ts';
-import { named } from '../names.ts';
-import { isForSomeAlerts, ownDefinitions, stepsOf } from '../own.ts';
+import { URGENT } from '../matchers.ts';
+import { named, ownerKeys, unusedName } from '../names.ts';
+import { isForSomeAlerts, isQuietPolicy, ownDefinitions, stepsOf } from '../own.ts';
 import { POLICY_NAME } from '../rotation.ts';
 
 export interface FirstTeam {
@@ -28,6 +29,27 @@ export function firstTeamOf(cluster: Cluster): FirstTeam {
   );
   const unyielding = catchAlls.filter(({ definition }) => definition['otherwise'] !== true);
   return { policies, catchAlls, unyielding };
+}
+
+/** Returns the policy that a catch-all pages, whichever team owns it. Returns undefined if the cluster has no catch-all. */
+export function catchAllPolicyOf({ policies, subscriptions }: Cluster): DefinitionItem | undefined {
+  return subscriptions
+    .filter((each) => each.definition['otherwise'] === true && !isForSomeAlerts(each))
+    .flatMap(({ definition }) => named(policies, definition['escalation']) ?? [])
+    .find((policy) => !isQuietPolicy(policy));
+}
+
+/** Makes the new team the catch-all, in a cluster without a first team. */
+export async function addCatchAll(cluster: Cluster): Promise<void> {
+  const [exclusions = []] = storedExclusions(cluster);
+  const definition = {
+    ...ownerKeys(cluster),
+    matchers: [...URGENT, ...exclusions],
+    escalation: cluster.policy?.name,
+    otherwise: true,
+  };
+  const name = unusedName('catch-all', cluster.subscriptions);
+  await cluster.writeChecked('subscriptions', name, definition, null);
 }
 
 async function addKeys(
