@@ -450,6 +450,16 @@ describe('a trouble that reaches nobody', () => {
     `);
   });
 
+  test('the alert of the key gaps reaches people, although its own schedule has nobody', async () => {
+    const watch = await Watch.start();
+    await watch.edits('schedules', 'primary', () => ({ gaps: { warn_before: '1d' } }));
+    const body = { people: [], endsAt: '2024-04-05T09:00:00Z', author: 'ana' };
+    await watch.asks('POST', '/schedules/primary/overrides', body);
+    expect(await passes(watch, 10 * MINUTE)).toContainEqual(
+      expect.stringMatching(/^\w+ quiet: .*TocsinScheduleGap/),
+    );
+  });
+
   test('an override without a person is meant, unless it leaves the whole policy empty', async () => {
     const watch = await Watch.start();
     const empty = (name: string) =>

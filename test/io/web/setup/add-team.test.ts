@@ -166,6 +166,7 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     const home = admin.page.getByRole('main');
     await textOf(home).toContain('Alerts above a warning with team="payments" page the team.');
     await textOf(home).toMatch(/^(?!.*DiskFull).*Refunds\s*paging gita/s);
+    await textOf(home).not.toContain('Alerts about gaps');
     await admin.look('team-page');
     // The admin is a member of another team, whose label the check must not get.
     await admin.link('Add a check').click();

@@ -28,7 +28,14 @@ export function PagedFor({ cluster, policies, routing, schedules, team }: TeamPr
   const otherPolicies = routing.escalations.filter(
     (each) => each.team !== team.name && each.steps.some(({ notify }) => notify.some(isOwn)),
   );
-  const routes = routesTo(policies, routing);
+  // The setup subscribes to the alert about gaps, but only a schedule with the key `gaps` raises that alert.
+  const hasGapAlerts = cluster.schedules.some(
+    ({ definition, name }) => isOwn(name) && 'gaps' in definition,
+  );
+  const idleSubscription = hasGapAlerts ? undefined : cluster.gapSubscription;
+  const routes = routesTo(policies, routing).filter(
+    ({ subscription }) => idleSubscription === undefined || subscription !== idleSubscription.name,
+  );
   const [shown, more] = useShowMore(routes, 6, 'route');
   // The setup's step changes the subscriptions for pages, warnings and gaps together.
   const isOfSetup = cluster.subscription?.owner === 'api' && storedChoice(cluster) !== undefined;
