@@ -80,7 +80,12 @@ it.skipIf(CHROMIUM === '')('warnings go only to the chat', { timeout: 240_000 },
   const addChat = async (team: string) => {
     await visit(page, home(team));
     await press('Add a chat');
+    const problem = page.getByRole('dialog').getByRole('alert');
+    await page.getByLabel('Webhook URL').fill('no URL');
+    await press('Save');
+    await expect.poll(() => problem.innerText()).toMatch(/^Webhook URL: (?!.*_configs)/);
     await page.getByLabel('Webhook URL').fill(`${mock}/${team}`);
+    await problem.waitFor({ state: 'detached' });
     await press('Save');
     await expectMessage(page, `The chat ${team}-chat is saved.`);
   };

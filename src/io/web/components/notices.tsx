@@ -18,7 +18,7 @@ export function Problem({ message, onRetry }: ProblemProps) {
   return (
     <div class="problem" role="alert">
       <Icon name="warning" />
-      <span>{message}</span>
+      <span>{inPageZone(message)}</span>
       {onRetry && <Button onClick={onRetry}>Try again</Button>}
     </div>
   );

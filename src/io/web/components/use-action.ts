@@ -12,8 +12,8 @@ interface Action {
   readonly problem: string | null;
   /** Starts `work`, unless the previous work is still running. */
   readonly run: (work: () => Promise<unknown>) => void;
-  /** Shows a problem that did not come from `run`. */
-  readonly fail: (problem: string) => void;
+  /** Shows a problem that did not come from `run`. Null clears the problem. */
+  readonly fail: (problem: string | null) => void;
 }
 
 export function useAction(): Action {

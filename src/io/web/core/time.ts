@@ -74,12 +74,12 @@ export function exactText(at: number): string {
 }
 
 /** Matches a time as the server writes it in a sentence. A time in quotes is a user's value, and does not match. */
-const SERVER_TIME = /(?<![^\s(])\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z/g;
+const SERVER_TIME = /(?<![^\s(])\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d)?(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)/g;
 
-/** Rewrites the times in a sentence of the server, which are in UTC, in the zone of all other times on the page. */
+/** Rewrites the times in a sentence of the server in the zone of all other times on the page. */
 export function inPageZone(text: string): string {
-  return text.replace(SERVER_TIME, (time) =>
-    Number.isFinite(Date.parse(time)) ? momentText(time, 'second') : time,
+  return text.replace(SERVER_TIME, (time, seconds: string | undefined) =>
+    Number.isFinite(Date.parse(time)) ? momentText(time, seconds ? 'second' : 'minute') : time,
   );
 }
 

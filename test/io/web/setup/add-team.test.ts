@@ -384,6 +384,7 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await textOf(step).toMatch(
       /"ana" is away from .*, so "hugo" takes their shift in "(primary|backup)"/,
     );
+    await textOf(step).not.toMatch(/\dT\d\d:/);
     await look('team-absence');
   });
 

@@ -82,7 +82,7 @@ export function awayText(config: Config, absence: Absence, zone?: string): strin
   const { schedules = [] } = config;
   const own = schedules.find(({ rotations }) => peopleInRotations(rotations).includes(person));
   const used = zone ?? (own ?? schedules[0])?.zone ?? 'UTC';
-  return `${JSON.stringify(person)} is away ${spanText(absence, used)} (${used})`;
+  return `${JSON.stringify(person)} is away ${spanText(absence, used)}`;
 }
 
 /** Returns a warning for each absence of a new cover or successor that overlaps the span. */
@@ -176,7 +176,8 @@ export function* shiftWhileAwayWarnings(
   return warnings;
 }
 
+/** Each time has its offset, as in `2027-01-04T09:00+01:00`, so that a browser can show it in the user's time zone. */
 function spanText({ endsAt, startsAt }: Span, zone: string): string {
-  const local = (at: number): string => timeTextIn(at, zone).slice(0, 16);
+  const local = (at: number): string => timeTextIn(at, zone).replace(/:\d\d\.\d+/, '');
   return `from ${local(startsAt)} until ${local(endsAt)}`;
 }

@@ -112,7 +112,7 @@ describe('an absence', () => {
       warningsIn(await away(company, { endsAt: day(days), dryRun: true }));
     expect(await warningsUntil(8)).toEqual([]);
     expect(await warningsUntil(12)).toEqual([
-      expect.stringMatching(/^"dan" is away from 2024-03-13T12:00 until 2024-03-15T12:00/),
+      expect.stringMatching(/^"dan" is away from 2024-03-13T12:00\+00:00 until 2024-03-15T12:00/),
     ]);
   });
 
@@ -153,7 +153,7 @@ describe('an absence', () => {
     expect([id, overrides]).toEqual([expect.any(String), []]);
     const definition = weekly('ben', 'ana', 'cem');
     const warning = expect.stringMatching(
-      /^"ana" is away from 2024-03-13T12:00 until 2024-03-17T12:00 .*"dan" takes their shift in "primary"/,
+      /^"ana" is away from 2024-03-13T12:00\+00:00 until 2024-03-17T12:00.*"dan" takes their shift in "primary"/,
     );
     const draft = { kind: 'schedules', name: 'primary', definition };
     expect(await company.ok('POST', 'on-call-preview', draft)).toMatchObject({

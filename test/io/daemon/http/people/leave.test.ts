@@ -175,7 +175,7 @@ describe('a person who leaves', () => {
     await company.ok('POST', 'people/ana/away', holiday);
     expect(warningsIn(await leave(company, { successor: 'ana' }))).toContainEqual(
       expect.stringMatching(
-        /^"ana" is away from 2024-03-26T12:00 until 2024-04-02T12:00 .*no cover is left/,
+        /^"ana" is away from 2024-03-26T12:00\+00:00 until 2024-04-02T12:00\+00:00, .*no cover is left/,
       ),
     );
   });

@@ -10,9 +10,11 @@ import { TestPanel } from '../../../components/notifications/test-panel.tsx';
 import { OptionGroup } from '../../../components/options.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
-import { useAction } from '../../../components/use-action.ts';
+import { InputError, useAction } from '../../../components/use-action.ts';
+import { messageOf } from '../../../core/data.ts';
 import { linkTo } from '../../../core/router.ts';
-import { writeItem } from '../../definitions/editor/requests.ts';
+import { sentencesOf } from '../../definitions/editor/problems.ts';
+import { problemsOfRefusal, writeItem } from '../../definitions/editor/requests.ts';
 import { CHAT_RECEIVER_DEFAULTS, chatDefaults } from '../../definitions/forms/safe-defaults.ts';
 import { named, unusedName } from '../../setup/names.ts';
 import { isQuietPolicy } from '../../setup/own.ts';
@@ -59,7 +61,7 @@ export function ChatDialog({ from, onClose, ...props }: ChatDialogProps) {
   const [hearsWarnings, setHearsWarnings] = useState(
     withChat.length === 0 || withChat.some(isQuietPolicy),
   );
-  const { isBusy, problem, run } = useAction();
+  const { fail, isBusy, problem, run } = useAction();
   const [key, urlKey = ''] = SERVICES[choice] ?? [];
   const draft = key
     ? {
@@ -75,8 +77,15 @@ export function ChatDialog({ from, onClose, ...props }: ChatDialogProps) {
   const mayEdit = isAdmin && chosen?.owner === 'api';
   const inFile = policies.filter(({ owner }) => owner === 'file').map((each) => each.name);
   const isReadOnly = inFile.length === policies.length;
+  const changeUrl = (text: string): void => {
+    setUrl(text);
+    fail(null);
+  };
   const saveReceiver = async (): Promise<void> => {
-    if (draft) await writeItem('receivers', name, draft, null);
+    if (draft)
+      await writeItem('receivers', name, draft, null).catch((error: unknown) => {
+        throw new InputError(problemText(error));
+      });
     else if (mayEdit && missing.length > 0) await addMissingKeys(name);
     // If a later write fails, the next attempt must not create another receiver.
     setChoice(`/${name}`);
@@ -109,7 +118,9 @@ export function ChatDialog({ from, onClose, ...props }: ChatDialogProps) {
         </label>
         {!isAdmin && <p class="soft">Only an admin can connect a new chat, or send a test.</p>}
         {mayEdit && <a href={editorLink(team, 'receivers', { name })}>Edit its URL and texts</a>}
-        {draft && <TextField label={`Webhook URL from ${choice}`} value={url} onInput={setUrl} />}
+        {draft && (
+          <TextField label={`Webhook URL from ${choice}`} value={url} onInput={changeUrl} />
+        )}
         {policies.some(isQuietPolicy) && (
           <label>
             <input
@@ -145,6 +156,7 @@ export function ChatDialog({ from, onClose, ...props }: ChatDialogProps) {
             name={name}
             version={chosen?.version}
             draft={draft}
+            onInvalid={(error) => fail(problemText(error))}
           />
         )}
         <Problem message={problem} />
@@ -161,6 +173,12 @@ export function ChatDialog({ from, onClose, ...props }: ChatDialogProps) {
       </form>
     </Dialog>
   );
+}
+
+/** Words an error about a new chat. The server names the key of the URL, which the dialog does not show. */
+function problemText(error: unknown): string {
+  const parts = problemsOfRefusal(error)[0]?.parts;
+  return parts?.path.includes('_configs') ? `Webhook URL: ${sentencesOf(parts)}` : messageOf(error);
 }
 
 /** Warns of the subscriptions and routes that send alerts to a chat without a policy of the team. */
