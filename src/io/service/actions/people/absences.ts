@@ -279,8 +279,9 @@ function* answerOf(
         .filter(({ isStored, row }) => isStored && row.person !== cover)
         .map(
           (each) =>
-            `${awayText(config, each)} already, with the cover ${JSON.stringify(each.row.person)}, who is not told of this change ` +
-            '(hint: to change the cover, end that absence too)',
+            `${awayText(config, each)} already, with the cover ${JSON.stringify(each.row.person)}; ` +
+            `while the two absences overlap, ${JSON.stringify(cover)} is the cover ` +
+            '(hint: to change the cover for the whole time, end the earlier absence)',
         ),
       ...unopenedInvitationWarnings(before, [cover]),
       ...standInWarnings(config, earlier, cover, absence),

@@ -23,6 +23,7 @@ import { suspendedAck } from '#fold/alerting/on-call/dips.ts';
 import { directoryOf, hasPerson } from '#fold/alerting/on-call/directory.ts';
 import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
 import { listShifts } from '#fold/alerting/on-call/schedules/shifts.ts';
+import type { Span } from '#fold/alerting/on-call/schedules/stand-ins.ts';
 import { configOf, routingOf } from '#state/match/routing.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -40,9 +41,13 @@ import {
 } from '../../queries/accounts.ts';
 import { referrersOf } from '../../queries/dependents.ts';
 import {
+  absencesDuring,
+  awayText,
   comingAbsences,
+  lacksCover,
   lostCoverWarnings,
   standInWarnings,
+  type KnownAbsence,
 } from '../../queries/on-call/absences.ts';
 import {
   backupOffersField,
@@ -326,21 +331,39 @@ function* calendarsOf(
     const all = yield* ownBackupsIn(rosterOf, name, shifts ?? []);
     found.push(...all.filter(({ person }) => successor === undefined || person === successor));
   }
-  if (successor === undefined) {
-    const warnings = ownBackupTexts(found, 'name a successor, or change the rotations afterwards');
-    return { ...backupOffersField(found), schedules: calendars, warnings: [...warnings] };
-  }
-  const absences = yield* comingAbsences(config, stored, from);
   const year = { startsAt: from, endsAt: from + LOOK_AHEAD_MS };
-  return {
-    ...backupOffersField(found),
-    schedules: calendars,
-    warnings: [
-      ...unopenedInvitationWarnings(before, [successor]),
-      ...(yield* lostCoverWarnings(config, stored, from)),
-      ...(schedules.length === 0 ? [] : standInWarnings(config, absences, successor, year)),
-      ...(yield* nextBackupWarnings(rosterOf, shown, successor, from)),
-      ...ownBackupTexts(found, 'choose another successor, or change the rotations afterwards'),
-    ],
-  };
+  const result = { ...backupOffersField(found), schedules: calendars };
+  const endedCovers = yield* endedCoverWarnings(before, leaver, year);
+  if (successor === undefined) {
+    const movingUp = calendars.flatMap(({ shifts }) => shifts.flatMap(({ people }) => people));
+    const warnings = [
+      ...unopenedInvitationWarnings(before, movingUp),
+      ...endedCovers,
+      ...ownBackupTexts(found, 'name a successor, or change the rotations afterwards'),
+    ];
+    return { ...result, warnings };
+  }
+  const covered: KnownAbsence[] = [];
+  for (const absence of yield* comingAbsences(config, stored, from))
+    if (!absence.isStored || !(yield* lacksCover(config, stored, absence, from)))
+      covered.push(absence);
+  const warnings = [
+    ...unopenedInvitationWarnings(before, [successor]),
+    ...endedCovers,
+    ...(yield* lostCoverWarnings(config, stored, from)),
+    ...(schedules.length === 0 ? [] : standInWarnings(config, covered, successor, year)),
+    ...(yield* nextBackupWarnings(rosterOf, shown, successor, from)),
+    ...ownBackupTexts(found, 'choose another successor, or change the rotations afterwards'),
+  ];
+  return { ...result, warnings };
+}
+
+/** Returns a warning for each absence of the leaver in the span, because its cover no longer takes any shift. */
+function* endedCoverWarnings(before: State, leaver: string, span: Span): Interruptible<string[]> {
+  const { config } = configOf(before).command;
+  const absences = yield* comingAbsences(config, storedIn(before), span.startsAt);
+  return absencesDuring(absences, [leaver], span).map(
+    (absence) =>
+      `${awayText(config, absence)}; that absence ends, so its cover ${JSON.stringify(absence.row.person)} no longer takes these shifts`,
+  );
 }

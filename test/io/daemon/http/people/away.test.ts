@@ -89,8 +89,12 @@ describe('an absence', () => {
     const company = await Company.open();
     await away(company);
     expect(warningsIn(await away(company, { cover: 'fay' }))).toEqual([
-      expect.stringMatching(/^"ana" is away .* already, with the cover "dan"/),
+      expect.stringMatching(
+        /^"ana" is away .* already, with the cover "dan"; .* overlap, "fay" is the cover/,
+      ),
     ]);
+    expect(await company.shifts('primary', 14)).toContain('fay');
+    expect(await company.shifts('primary', 14)).not.toContain('dan');
   });
 
   it('shows only the changed schedules when the cover leaves', async () => {

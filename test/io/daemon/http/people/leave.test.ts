@@ -173,12 +173,30 @@ describe('a person who leaves', () => {
     const company = await Company.open();
     const holiday = { startsAt: day(21), endsAt: day(28), cover: 'ben', author: 'ana' };
     await company.ok('POST', 'people/ana/away', holiday);
-    expect(warningsIn(await leave(company, { successor: 'ana' }))).toContainEqual(
+    const warnings = warningsIn(await leave(company, { successor: 'ana' }));
+    expect(warnings.join()).not.toContain('their own cover takes');
+    expect(warnings).toContainEqual(
       expect.stringMatching(
         /^"ana" is away from 2024-03-26T12:00\+00:00 until 2024-04-02T12:00\+00:00, .*no cover is left/,
       ),
     );
   });
+
+  it.each([{ successor: 'cem' }, { successor: undefined }])(
+    'says that their own cover ends, with %j',
+    async (body) => {
+      const company = await Company.open();
+      await company.ok('POST', 'people/ben/away', { endsAt: day(14), cover: 'dan', author: 'ben' });
+      expect(await company.shifts('primary')).toContain('dan');
+
+      const warnings = warningsIn(await leave(company, body));
+
+      expect(warnings).toContainEqual(
+        expect.stringMatching(/^"ben" is away .* cover "dan" no longer/),
+      );
+      expect(await company.shifts('primary')).not.toContain('dan');
+    },
+  );
 
   /** Lets ben leave a cluster with single sign-on, in which the user `login` has a password. */
   async function warningsWithSignIn(company: Company, login: string): Promise<readonly string[]> {

@@ -33,6 +33,7 @@ it.each([
   ['POST', 'schedules/primary/overrides', { ...span, person: 'cem' }, undefined],
   ['POST', 'people/ana/away', { ...span, cover: 'dan', dryRun: true }, '"dan" has'],
   ['POST', 'people/cem/leave', { successor: 'dan', dryRun: true }, '"dan" has'],
+  ['POST', 'people/ana/leave', { dryRun: true }, '"ben" has'],
 ])('%s %s names who has never opened their invitation (%#)', async (method, path, body, who) => {
   const company = await openCompany();
 
