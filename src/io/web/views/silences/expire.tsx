@@ -8,6 +8,8 @@ import { Confirm } from '../../components/confirm.tsx';
 import { expire } from './actions.ts';
 import { alertsText, Matchers } from './parts.tsx';
 
+const ACKS_STAY = 'An acknowledged alert stays acknowledged.';
+
 interface ExpireProps {
   readonly silences: readonly ListedSilence[];
   readonly kind: 'plain' | 'danger';
@@ -37,7 +39,7 @@ export function ExpireButton({ kind, onDone, silences }: ExpireProps) {
           onConfirm={() => void expire(silences).then(onDone)}
         >
           {only === undefined ? (
-            <p>Alerts that nothing else mutes will notify again.</p>
+            <p>They stop muting their alerts at once. {ACKS_STAY}</p>
           ) : (
             <Effect {...only} />
           )}
@@ -60,7 +62,7 @@ function Effect({ comment, createdBy, matchers, matching, status, user }: Listed
       <p>
         {status.state === 'pending'
           ? 'It has not begun, and will not.'
-          : `It matches ${alertsText(matching ?? 0)} now. Alerts that nothing else mutes will notify again.`}
+          : `It matches ${alertsText(matching ?? 0)} now, and stops muting at once. ${ACKS_STAY}`}
       </p>
     </div>
   );

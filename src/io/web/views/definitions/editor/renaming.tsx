@@ -5,7 +5,7 @@ import { Icon } from '../../../components/icon.tsx';
 import type { Editing } from './editing.ts';
 
 const OF_ALERTS =
-  'Its alerts get the new name too, so a firing alert notifies again; it keeps its acknowledgement. Subscriptions for the name follow. If a silence or the configuration file has the name, or another source shares it, saving says what to change first.';
+  'Its firing alerts go on under the new name, and keep their acknowledgements. Subscriptions for the name follow. If a silence or the configuration file has the name, or another source shares it, saving says what to change first.';
 
 const CONSEQUENCES: Readonly<Record<DefinitionKind, string>> = {
   checks: OF_ALERTS,
