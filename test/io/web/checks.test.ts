@@ -280,6 +280,17 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
       expect(saved).toMatchObject({ above: 90 });
     });
 
+    it('trims a pasted name and series', async () => {
+      await open('#/checks?edit=checks');
+      await page.getByRole('combobox', { name: 'Series' }).fill('servers.*.load ');
+      await field('Name').fill(' Pasted name ');
+      await button('Save').click();
+      await page.getByText('Definition', { exact: true }).waitFor();
+      const saved = await stored('checks/Pasted%20name');
+      await fetch(`${node.url}/tocsin/v1/checks/Pasted%20name`, { method: 'DELETE' });
+      expect(saved).toMatchObject({ name: 'Pasted name', series: 'servers.*.load' });
+    });
+
     it('warns of a rate of statsd before saving, even without series', async () => {
       const graphite = { url: node.url, targets: ['stats_counts.*'], from: '-10min' };
       await put('monitors/stats', { graphite });

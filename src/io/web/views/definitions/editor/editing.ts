@@ -83,6 +83,13 @@ function draftOf(definition: Definition): Draft {
   return { definition, typed: null, unreadable: null, isTouched: false };
 }
 
+/** Removes the spaces around a typed name. A stored name stays as it is, because a change would rename the definition. */
+function withTrimmedName(definition: Definition, base: DefinitionItem | null): Definition {
+  const { name } = definition;
+  const isTyped = typeof name === 'string' && name !== base?.name;
+  return isTyped ? { ...definition, name: name.trim() } : definition;
+}
+
 /** Returns why the user cannot save, or null if they can. */
 function whyNoSaving(
   kind: DefinitionKind,
@@ -131,16 +138,18 @@ export function useEditing(subject: Subject) {
   const written = useMemo(() => keysText(definition), [definition]);
   const isChanged =
     isTouched && (base === null || unreadable !== null || written !== keysText(base.definition));
-  const name = base?.name ?? fieldText(definition['name']);
+  /** The draft as it is saved. The form keeps the name as it is typed, so that the user can type a space within it. */
+  const trimmed = useMemo(() => withTrimmedName(definition, base), [definition, base]);
+  const name = base?.name ?? fieldText(trimmed['name']);
   /** The name that saving would give a stored definition, or null if the name stays. */
   const newName =
-    base !== null && 'name' in definition && fieldText(definition['name']) !== name
-      ? fieldText(definition['name'])
+    base !== null && 'name' in trimmed && fieldText(trimmed['name']) !== name
+      ? fieldText(trimmed['name'])
       : null;
   /** The draft under its stored name, by which the server finds its secrets and overrides. */
   const edits = useMemo(
-    () => (newName === null ? definition : { ...definition, name: base?.definition['name'] }),
-    [definition, base],
+    () => (newName === null ? trimmed : { ...trimmed, name: base?.definition['name'] }),
+    [trimmed, base],
   );
   const isWriting = useRef(false);
   const why = whyNoSaving(kind, base, conflict);
@@ -339,7 +348,7 @@ export function useEditing(subject: Subject) {
     },
     save(over = base): void {
       if (unreadable === READING) setWaiting({ over });
-      else if (unreadable === null) void write(definition, over);
+      else if (unreadable === null) void write(trimmed, over);
       else setRefusals((count) => count + 1);
     },
     /** Shows the server's reasons for rejecting the draft in a request other than saving. */

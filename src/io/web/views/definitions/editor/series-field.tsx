@@ -47,7 +47,7 @@ export function SeriesField({ faults, matched, onChange, pattern, title }: Serie
     setActive(-1);
   };
   const pick = (text: string): void => {
-    onChange(text);
+    onChange(text.trim());
     show(false);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
@@ -94,7 +94,8 @@ export function SeriesField({ faults, matched, onChange, pattern, title }: Serie
             show(true);
           }}
           onClick={() => show(true)}
-          onBlur={() => show(false)}
+          // A space separates the parts of a name while the user types, so the field is trimmed only afterwards.
+          onBlur={() => (pattern === pattern.trim() ? show(false) : pick(pattern))}
           onKeyDown={onKeyDown}
         />
         <ul
