@@ -29,7 +29,11 @@ import { closingLines, exitOf, verboseOption } from './replay-summary.ts';
 
 /** The flags that select incidents. Each is the API's parameter of the same name, except that `--alert` is `filter`. */
 const TERMS = [
-  ['text', 'words', 'words that all occur in the title, labels, summary, description or notes'],
+  [
+    'text',
+    'words',
+    'words, or phrases in quotes, that all occur in the alerts, the notes or the names of the people',
+  ],
   ['alert', 'alert', 'name of an alert, its fingerprint, or matchers on its labels'],
   ['person', 'name', 'person who was paged, acknowledged or wrote a note'],
   ['policy', 'name', 'policy of the alert'],

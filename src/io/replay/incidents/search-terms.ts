@@ -75,8 +75,14 @@ export function parseSearchTerms(
   return problems[0] ?? good(terms);
 }
 
+/** Removes straight quotes, and the curly quotes that a phone types. A search ignores them. */
+export function withoutQuotes(text: string): string {
+  return text.replaceAll(/["“”„]/g, '');
+}
+
+/** Splits a text at its spaces. A phrase in quotes counts as one word. */
 function parseWords(text: string): Parsed<readonly string[]> {
-  const words = text.toLowerCase().match(/\S+/g) ?? [];
+  const words = (text.toLowerCase().match(/(?:["“„][^"“”]*["“”]|\S)+/g) ?? []).map(withoutQuotes);
   return words.length <= LIMITS.words
     ? good(words)
     : bad('there are too many words', `write at most ${LIMITS.words}`);

@@ -20,7 +20,7 @@ import { answerOf, durationMsOf, endingOf, textsOf, type Firing } from './firing
 import type { Incident } from './incident.ts';
 import { readIncidents } from './read-incidents.ts';
 import { incidentRow } from './rows.ts';
-import { NEWEST_RULES, type SearchTerms } from './search-terms.ts';
+import { NEWEST_RULES, withoutQuotes, type SearchTerms } from './search-terms.ts';
 import type { SentPage } from './sent-pages.ts';
 
 /** An incident, with its start, its first answer and its end. */
@@ -128,7 +128,7 @@ function hasWantedCourse(course: Match, { answer, endings, hasEnded }: SearchTer
 function meetsTerms(firing: Firing, terms: SearchTerms, { from, to }: Period): boolean {
   const { fingerprint, labels, pages, policies } = firing;
   const { alerts, hours, like, weekdays } = terms;
-  if (!isAnyWanted(policies, terms.policies) || !isAnyWanted(peopleOf(firing), terms.people))
+  if (!isAnyWanted(policies, terms.policies) || !hasWantedPerson(peopleOf(firing), terms))
     return false;
   if (like !== undefined && !areAlike(like, broadLikenessOf(NEWEST_RULES, { labels })))
     return false;
@@ -148,6 +148,15 @@ function isAnyWanted<Value>(values: readonly Value[], wanted: readonly Value[]):
   return wanted.length === 0 || values.some((value) => wanted.includes(value));
 }
 
+/** Ignores case, because a phone capitalizes a typed name. */
+function hasWantedPerson(
+  names: readonly string[],
+  { people }: Pick<SearchTerms, 'people'>,
+): boolean {
+  const lowerCase = (name: string): string => name.toLowerCase();
+  return isAnyWanted(names.map(lowerCase), people.map(lowerCase));
+}
+
 function peopleOf({ acknowledged, lastOwner, notes, pages }: Firing): readonly string[] {
   const owners = [acknowledged?.by ?? [], lastOwner ?? []].flat();
   return [...owners, ...pages.map(({ person }) => person), ...notes.map(({ author }) => author)];
@@ -156,7 +165,7 @@ function peopleOf({ acknowledged, lastOwner, notes, pages }: Firing): readonly s
 function isWantedPage(page: SentPage, { hours, people, weekdays, zone }: SearchTerms): boolean {
   const { minuteOfDay, weekday } = localTimeIn(page.at, zone ?? page.zone);
   return (
-    isAnyWanted([page.person], people) &&
+    hasWantedPerson([page.person], { people }) &&
     isAnyWanted([Math.floor(minuteOfDay / 60)], hours) &&
     // `localTimeIn` counts Sunday as 0.
     isAnyWanted([weekday || 7], weekdays)
@@ -165,12 +174,12 @@ function isWantedPage(page: SentPage, { hours, people, weekdays, zone }: SearchT
 
 function hasWords(firing: Firing, words: readonly string[]): boolean {
   if (words.length === 0) return true;
-  const text = [
+  const lines = [
+    ...peopleOf(firing),
     ...Object.values(textsOf(firing)),
     ...Array.from(labelPairs(firing.labels), ([name, value]) => `${name}=${value}`),
     ...firing.notes.map((note) => note.text),
-  ]
-    .join('\n')
-    .toLowerCase();
+  ];
+  const text = withoutQuotes(lines.join('\n')).toLowerCase();
   return words.every((word) => text.includes(word));
 }

@@ -101,7 +101,10 @@ export const INCIDENTS_OPERATION = {
     BY_PARAMETER,
     inQuery('from', 'Start of the range, such as -30d (default: the start of the history).'),
     inQuery('to', 'End of the range (default: now).'),
-    inQuery('text', 'Words that all occur in the title, labels, summary, description or notes.'),
+    inQuery(
+      'text',
+      'Words, or phrases in quotes, that all occur in the title, labels, summary, description, notes or names of the people.',
+    ),
     inQuery('filter', 'The name of an alert, or matchers on its labels.', several),
     inQuery('fingerprint', 'The fingerprint of an alert.'),
     inQuery(
