@@ -5,6 +5,7 @@
 
 import { PAGING_ALONE } from '#base/lib/text/failure-tolerance.ts';
 import type { TroubleAnswer } from '#service/api/status.ts';
+import { access } from '../core/access.ts';
 import { applied } from '../core/live.ts';
 import { linkTo } from '../core/router.ts';
 import type { BannerLine } from './banner-lines.tsx';
@@ -41,13 +42,20 @@ export function ownTroubleLines(): readonly BannerLine[] {
     const { consequence, kind, problem, remedy } = trouble;
     const [sentence, section] = KINDS[kind] ?? [null];
     const text = sentence ?? <bdi>{problem}</bdi>;
+    // The sentence about a refused sender already gives the consequence, and the remedy is written for the command line.
+    const isRefusal = kind === 'refused-sender';
     const details = (
       <>
         <p>
-          {sentence !== null && <bdi>{problem}</bdi>} {consequence} {remedy}
+          {sentence !== null && <bdi>{problem}</bdi>} {!isRefusal && `${consequence} ${remedy}`}
         </p>
         <p class="bar">
           {isAboutCluster(trouble) && <a href={linkTo(['cluster'])}>Show the members</a>}
+          {isRefusal &&
+            access.value?.hasAccounts === true &&
+            access.value.scopes.includes('admin') && (
+              <a href={linkTo(['on-call'], { show: 'people' })}>Tokens</a>
+            )}
           <a href={manualLink({ page: 'runbooks', ...(section && { section }) })}>Runbook</a>
         </p>
       </>

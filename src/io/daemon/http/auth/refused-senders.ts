@@ -231,7 +231,11 @@ function keyOf({ address, input, program }: Sender): string {
   return `${input} ${address} ${program}`;
 }
 
-function refusalText({ reason, sender: { address, input, program } }: Refusals): string {
+function refusalText({ owner, reason, sender: { address, input, program } }: Refusals): string {
   const name = PROGRAMS.get(program) ?? 'a sender';
-  return `${INPUTS[input].what} from ${name} at ${address}, which sends ${REASONS[reason]}`;
+  const isFormerSecret = owner !== undefined && owner !== program && reason !== 'scope';
+  const sent = isFormerSecret
+    ? `a secret of the ${owner} that is no longer valid`
+    : REASONS[reason];
+  return `${INPUTS[input].what} from ${name} at ${address}, which sends ${sent}`;
 }

@@ -313,6 +313,7 @@ test.each(['revoked', 'expired'])(
     if (how === 'revoked') harness.node.fold([{ kind: 'revokeToken', name: 'push' }]);
     expect(await send(harness, PUSH, bearer('push'))).toBe(401);
     expect(await criticalAfter(harness, 5)).toBe(true);
+    expect((await troubleAfter(harness, 0))?.problem).toContain('a secret of the token push that');
   },
 );
 
