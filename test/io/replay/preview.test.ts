@@ -344,7 +344,7 @@ describe('a preview', () => {
 
       expect(preview).toMatchObject({ truncated: true, to: iso(scenario.now) });
       expect(linesOf(scenario, preview)).toEqual(['servers.a.cpu 16:30-16:31']);
-      expect(warningsIn(preview)).toEqual([expect.stringContaining(`begins at ${preview.from}`)]);
+      expect(warningsIn(preview).at(-1)).toContain(`begins at ${preview.from}`);
       expect(await previewOf(scenario, HIGH, { ...asking, elapsedMs: () => 0 })).toEqual(preview);
     },
   );
@@ -571,3 +571,20 @@ it.each([
     expect(warnings.filter((each) => each.includes('estimate'))).toEqual(expected);
   },
 );
+
+it('gives group_wait as the reason if a short breach has notified nobody', async () => {
+  const scenario = scenarioWith({ route: route({ wait: '30s' }) });
+  scenario
+    .at('1:00')
+    .reading('servers.a.cpu', 95)
+    .at('1:10')
+    .reading('servers.a.cpu', 5)
+    .at('9:00');
+  const reasons = async (): Promise<readonly string[]> =>
+    warningsIn(await previewOf(scenario, HIGH)).filter((text) => text.includes('group_wait'));
+  expect(await reasons()).toHaveLength(1);
+
+  scenario.reading('servers.a.cpu', 95).at('12:00');
+
+  expect(await reasons()).toEqual([]);
+});

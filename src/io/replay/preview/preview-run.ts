@@ -69,6 +69,8 @@ const READINGS_PER_SEARCH = 128;
 export class PreviewRun {
   readonly firings: Firing[] = [];
   readonly notifications = new Map<string, number>();
+  /** Whether a decision has found an alert of the check firing or muted. That takes the `group_wait` of its route. */
+  hasDecidedAlert = false;
   /** The series that existed in the range, as positions in `inputs.names`. */
   readonly series = new Set<number>();
   /** The limit that stopped the run early, or null. The run stopped at the time {@link at}. */
@@ -324,9 +326,16 @@ export class PreviewRun {
     this.at = at;
     const transitions = this.#projection.apply(++this.#index, { at, commands });
     for (const transition of transitions) this.#count(at, transition);
+    this.hasDecidedAlert ||= commands.some((command) => this.#decidesAlert(command));
     if (this.#hasBegun && commands.length > 0) this.#options.onEntry?.(this.#projection.state, at);
     if (this.#options.isLate()) throw new LimitReached(`${PREVIEW_LIMITS.totalMs / 1_000} s`);
     return transitions;
+  }
+
+  #decidesAlert(command: Command): boolean {
+    if (command.kind !== 'flush') return false;
+    const muted = command.muted.map(({ fingerprint }) => fingerprint);
+    return [...command.firing, ...muted].some((fingerprint) => this.#newest.has(fingerprint));
   }
 
   #count(at: number, transition: Transition): void {

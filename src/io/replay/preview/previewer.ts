@@ -284,6 +284,9 @@ async function runPreview(
     run.resolutionMs > 0 &&
       `the range has many readings, so they were evaluated in steps of ${Math.ceil(run.resolutionMs / 1_000)} s: a shorter range is exact`,
     run.estimatedMs > 0 && estimateText(run.estimatedMs),
+    run.firings.some(({ endsAt }) => endsAt !== null) &&
+      !run.hasDecidedAlert &&
+      'nobody would have been notified, because no alert lasted as long as the group_wait of its route',
     isInhibitionIgnored &&
       'inhibition by other alerts is not considered, because the log of this range is too large',
   ];
