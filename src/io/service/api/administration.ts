@@ -187,6 +187,12 @@ export const auditSchema = z.lazy(() =>
             .string()
             .nullable()
             .describe('The author of the silence, as given by the client.'),
+          rename: z
+            .object({ from: z.string(), to: z.string() })
+            .optional()
+            .describe(
+              'Present in the deletion and the creation that make up a rename: their subjects.',
+            ),
         }),
       )
       .readonly(),

@@ -52,6 +52,12 @@ export function keepTestOfSameChannels(
     rememberTest({ ...test, version });
 }
 
+/** Call this after a rename has turned `before` into `after`, so that its last test stays on display. */
+export function keepTestOfRenamed(before: DefinitionItem, { name, version }: DefinitionItem): void {
+  const test = lastTestOf(before.name, before.version);
+  if (test !== undefined) rememberTest({ ...test, name, version });
+}
+
 /** The last test of a draft, with the draft as JSON. It is only in memory, because a draft may have secrets. */
 let ofDraft: (Pick<LastTest, 'at' | 'sent'> & { readonly text: string }) | null = null;
 

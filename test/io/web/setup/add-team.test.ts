@@ -379,6 +379,10 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
       author: 'ana',
     });
     await api('tocsin/v1/definitions/schedules/secondary/rename', 'POST', { name: 'backup' });
+    const { page: audit } = await open('ana', '#/cluster');
+    await textOf(audit.locator('.audit')).toMatch(
+      /renamed the schedule secondary to backup(?!.*deleted).*ana is away, with the cover hugo/s,
+    );
     const { button, look, step } = await open('gita', '#/setup/team?schedule=primary');
     await button('Add ines').click();
     await textOf(step).toMatch(

@@ -4,6 +4,7 @@ import type { Context } from 'hono';
 import { timeOrNull } from '#base/lib/time/time-text.ts';
 import { shownDetail } from '#commands/cluster/roles.ts';
 import type { AuditAnswer } from '#service/api/administration.ts';
+import { renamesAmong } from '#service/queries/audited-renames.ts';
 import { auditEvents, oldestAudited } from '#state/audit.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import type { AuditEvent } from '#state/state.ts';
@@ -27,9 +28,14 @@ export function getAudit(c: Context<HttpEnv>, { node }: HttpModules): Response {
   const { state } = node.view();
   const events = auditEvents(state, { before, limit });
   const last = events.at(-1)?.number ?? 0;
+  const renames = renamesAmong(events);
   const answer: AuditAnswer = {
     recording: hasRule(state, 'actors'),
-    events: events.map(eventJson),
+    events: events.map((event) => {
+      const rename = renames.get(event.index);
+      const isPart = event.subject === rename?.from || event.subject === rename?.to;
+      return { ...eventJson(event), ...(isPart && { rename }) };
+    }),
     next: last > oldestAudited(state) ? last : null,
   };
   return c.json(answer);

@@ -73,10 +73,13 @@ function originText({
 
 /** Renders the subject `checks/HighLoad` as "the check HighLoad", with a link unless the definition was deleted. */
 function DefinitionSubject({
+  formerSubject,
   isGone,
   subject,
 }: {
   readonly subject: string;
+  /** Present after a rename, which then reads "the check Load to HighLoad". */
+  readonly formerSubject: string | undefined;
   readonly isGone: boolean;
 }) {
   const [kind = ''] = subject.split('/');
@@ -84,7 +87,8 @@ function DefinitionSubject({
   const text = <bdi>{name}</bdi>;
   return (
     <>
-      the {nounOf(kind)} {isGone ? text : <a href={watchedLink(kind, name)}>{text}</a>}
+      the {nounOf(kind)} {formerSubject && <bdi>{formerSubject.slice(kind.length + 1)} to </bdi>}
+      {isGone ? text : <a href={watchedLink(kind, name)}>{text}</a>}
     </>
   );
 }
@@ -98,6 +102,9 @@ interface Recorded {
   readonly actor?: unknown;
   readonly changes?: readonly string[] | null;
   readonly id?: string;
+  /** Only for an absence: who is away. `person` is then the cover. */
+  readonly away?: string;
+  readonly person?: string;
   readonly startsAt?: string | null;
   readonly endsAt?: string | null;
 }
@@ -116,11 +123,7 @@ function historyPath(events: AuditAnswer['events']) {
 }
 
 /** Returns what an edit has changed, or the dates of an override. Returns the empty string if the history does not say. */
-function recordedText(index: number, subject: string, history: readonly Recorded[]): string {
-  const found = history.find(
-    (each) =>
-      each.index === index && (each.what === 'config' || (each.id ?? each.subject) === subject),
-  );
+function recordedText(found: Recorded | undefined): string {
   const { actor, changes, endsAt, shortText = '', startsAt } = found ?? {};
   if (startsAt && endsAt) return ` (${momentText(startsAt)} until ${momentText(endsAt)})`;
   if (!changes || shortText === '') return '';
@@ -140,30 +143,59 @@ export function Audit() {
     <section class="card">
       <h2>What people did</h2>
       <ol class="audit">
-        {value.events.map(({ action, actor, at, createdBy, detail, id, index, subject }) => (
-          <li key={id}>
-            <Time at={at} />
-            <span>
-              <strong>
-                <bdi>{createdBy || actor?.name || actor?.kind || 'somebody'}</bdi>
-              </strong>{' '}
-              {/* A member of a later release may know more actions. */}
-              {WORDS[action as AuditAction] ?? action}{' '}
-              <span class="soft">
-                {action.endsWith('Silence') ? (
-                  <a href={linkTo(['silences', subject])}>{subject.slice(0, 8)}</a>
-                ) : action.endsWith('Definition') ? (
-                  <DefinitionSubject subject={subject} isGone={action === 'deleteDefinition'} />
-                ) : (
-                  <bdi>{objectText({ action, detail, subject })}</bdi>
-                )}
-                <bdi>{recordedText(index, subject, history)}</bdi>
-                {originText({ actor, createdBy })}
-              </span>
-            </span>
-          </li>
-        ))}
+        {value.events
+          .filter(({ rename, subject }) => subject !== rename?.from)
+          .map((event) => (
+            <Line key={event.id} event={event} history={history} />
+          ))}
       </ol>
     </section>
+  );
+}
+
+interface LineProps {
+  readonly event: AuditAnswer['events'][number];
+  readonly history: readonly Recorded[];
+}
+
+function Line({ event, history }: LineProps) {
+  const { action, actor, at, createdBy, index, rename, subject } = event;
+  const recorded = history.find(
+    (each) =>
+      each.index === index && (each.what === 'config' || (each.id ?? each.subject) === subject),
+  );
+  // A member of a later release may know more actions.
+  let verb = WORDS[action as AuditAction] ?? action;
+  if (rename !== undefined) verb = 'renamed';
+  else if (recorded?.away !== undefined)
+    verb =
+      action === 'createOverride'
+        ? `entered that ${recorded.away} is away, with the cover`
+        : `ended the absence of ${recorded.away}, with the cover`;
+  return (
+    <li>
+      <Time at={at} />
+      <span>
+        <strong>
+          <bdi>{createdBy || actor?.name || actor?.kind || 'somebody'}</bdi>
+        </strong>{' '}
+        {verb}{' '}
+        <span class="soft">
+          {action.endsWith('Silence') ? (
+            <a href={linkTo(['silences', subject])}>{subject.slice(0, 8)}</a>
+          ) : action.endsWith('Definition') ? (
+            <DefinitionSubject
+              subject={subject}
+              formerSubject={rename?.from}
+              isGone={action === 'deleteDefinition'}
+            />
+          ) : (
+            <bdi>{recorded?.away === undefined ? objectText(event) : recorded.person}</bdi>
+          )}
+          <bdi>{recordedText(recorded)}</bdi>
+          {originText({ actor, createdBy })}
+        </span>
+      </span>
+    </li>
   );
 }

@@ -7,6 +7,8 @@ import { formOf } from '../../../../../src/io/config/forms/form.ts';
 import { HINTS } from '../../../../../src/io/config/forms/hints.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { INTEGRATIONS } from '../../../../../src/io/connectors/notify/registry.ts';
+import type { AuditAnswer } from '../../../../../src/io/service/api/administration.ts';
+import type { SetupProgress } from '../../../../../src/io/service/api/forms.ts';
 import { PROBLEM_JSON, type ProblemParts } from '../../../../../src/io/service/api/problems.ts';
 import { problemsOf } from '../../../../../src/io/web/views/definitions/editor/problems.ts';
 import { faultOf } from '../../../../../src/io/web/views/definitions/forms/faults.ts';
@@ -261,6 +263,19 @@ test('the setup knows of paging, of a pushed alert, and of a page that was answe
     pagesCritical: true,
     pushedAlert: 'Down',
   });
+
+  const before = (await setup()) as SetupProgress;
+  await harness.post('/tocsin/v1/definitions/people/ann/rename', { name: 'anna' });
+  const renamed = (sign: object) => ({ ...sign, person: 'anna' });
+  expect(await setup()).toMatchObject({
+    answeredPages: before.answeredPages.map(renamed),
+    channelChanges: expect.arrayContaining(
+      before.channelChanges.filter(({ person }) => person === 'ann').map(renamed),
+    ),
+  });
+  const { events } = (await harness.get('/tocsin/v1/audit')).json() as AuditAnswer;
+  const rename = { from: 'people/ann', to: 'people/anna' };
+  expect(events.flatMap((event) => event.rename ?? [])).toEqual([rename, rename]);
 });
 
 test.each(['the API', 'the file'])(

@@ -12,7 +12,11 @@ import type { FormMessage, Warning } from '#service/api/problems.ts';
 import { showMessage } from '../../../components/messages.tsx';
 import { missingScopeMessage } from '../../../core/access.ts';
 import { messageOf } from '../../../core/data.ts';
-import { keepDraftTest, keepTestOfSameChannels } from '../../../core/last-tests.ts';
+import {
+  keepDraftTest,
+  keepTestOfRenamed,
+  keepTestOfSameChannels,
+} from '../../../core/last-tests.ts';
 import { onChange } from '../../../core/live.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { hasStatus, RequestError } from '../../../core/request.ts';
@@ -209,8 +213,11 @@ export function useEditing(subject: Subject) {
     if (hasEdits) answered.push(...(await store(next, over)));
     try {
       const isOwnName = kind === 'people' && author.value.toLowerCase() === name.toLowerCase();
+      const before = hasEdits ? await readItem(kind, name) : over;
       answered.push(...(await renameItem(kind, name, to)));
       if (isOwnName) author.value = to;
+      const after = await readItem(kind, to).catch(() => null);
+      if (before !== null && after !== null) keepTestOfRenamed(before, after);
     } catch (error) {
       const stored = hasEdits ? await readItem(kind, name).catch(() => null) : null;
       if (stored !== null) {
