@@ -246,6 +246,22 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     expect(complaints).toEqual([]);
   });
 
+  it('says in Routing that an alert is held, and that its first message makes no sound', async () => {
+    const { api, open } = await start();
+    const labels = { alertname: 'Down', severity: 'critical', instance: 'db1' };
+    await api('api/v2/alerts', 'POST', [{ labels }]);
+    await expect.poll(() => api('tocsin/v1/notifications')).not.toEqual([]);
+    await api('tocsin/v1/acks', 'POST', { filter: '{instance="db1"}', author: 'ana' });
+
+    const asked = encodeURIComponent('alertname=Down severity=critical instance=db3');
+    const { look, page } = await open('ana', `#/routing?labels=${asked}`);
+
+    await textOf(page.getByRole('main')).toMatch(
+      /is held, because ana has acknowledged a similar alert.*A message by webhook, without a sound.*After (?:59m|1h).*A page by webhook/,
+    );
+    await look('routing-held');
+  });
+
   longIt('names the only team in one step, and returns to its page after each change', async () => {
     const { api, open, policiesOf } = await start();
     const { button, complaints, field, link, look, page } = await open('ana', '#/on-call');
