@@ -53,6 +53,13 @@ it('counts only messages with the same content as repeats', () => {
   expect([...groups.values()].map(({ length }) => length)).toEqual([1, 1, 1, 2]);
 });
 
+it('counts the same step of a later round as a repeat, but not the next step', () => {
+  const keyOf = (round: number, step: number) =>
+    textsOf({ what: 'step', group: 'g', round, step, reached: [], nextAt: 0 }).mergeKey;
+  expect(keyOf(2, 1)).toBe(keyOf(1, 1));
+  expect(keyOf(1, 2)).not.toBe(keyOf(1, 1));
+});
+
 it('says that the service, and not the person, accepted a message', () => {
   const event = { what: 'accepted', group: '', firing: ['a'], resolved: [] };
   expect(textsOf(event).shortText).toBe(

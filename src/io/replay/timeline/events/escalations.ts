@@ -49,7 +49,8 @@ function aboutEscalation<Event extends EscalationFields>(course: (event: Event) 
       const group = groupName(event.group);
       return course(event) + (group && ` (${group})`);
     },
-    mergeKey: ({ group }: Event) => [group],
+    // The same step of two rounds, or of two firings, shares a line.
+    mergeKey: (event: Event) => [event.group, event.step, 'cause' in event && event.cause],
   } as const;
 }
 
