@@ -2,6 +2,7 @@
 
 import { helpTexts, webUrl } from '#base/lib/text/alert-links.ts';
 import { headlineOf } from '#base/lib/text/alert-title.ts';
+import { countedWithCommas } from '#base/lib/text/counted.ts';
 import { HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
 import { alertTexts } from '#base/template/alert-texts.ts';
@@ -12,7 +13,7 @@ import { SEVERITY_RANKS, severityOf } from '#service/api/severity.ts';
 import { teamOfPaged } from '#service/queries/alerts/alert-teams.ts';
 import type { AlertingState } from '#state/state.ts';
 import { combinedFiring, commonLabels, distinctNotes } from '../incidents/combined.ts';
-import { endingOf, textsOf, type Firing } from '../incidents/firing.ts';
+import { endingOf, PAGES_MAX, textsOf, type Firing } from '../incidents/firing.ts';
 import { graphOf } from '../incidents/graph.ts';
 import { addressOf, type Incident } from '../incidents/incident.ts';
 import { AFTERMATH_MS, Members, type Member } from '../incidents/members.ts';
@@ -87,7 +88,7 @@ export async function incidentDocument(
     endings: endingsOf(latest),
     knownUntil: timeText(end?.at ?? reader.endsAt),
     alertCount: latest.length,
-    firingCount: incident.firingCount + dips,
+    firingCount: firings.length + dips,
     alerts: alertsOf(members),
     firing: latest.flatMap((firing) => (firing.end === null ? firing.fingerprint : [])),
     people: peopleOf(pages, timeline),
@@ -100,6 +101,7 @@ export async function incidentDocument(
     unknown: [
       ...unknown.map(unknownText),
       ...([...reader.filesRead].some(({ detail }) => detail === 'pages') ? [ONLY_PAGES] : []),
+      ...(firings.some((each) => each.pages.length >= PAGES_MAX) ? [TOO_MANY_PAGES] : []),
     ],
     ...(outages.length > 0 && { outages }),
     fullReport: fullReportOf(beganAt, endedAt, reader.endsAt),
@@ -108,6 +110,7 @@ export async function incidentDocument(
 
 const ONLY_PAGES =
   'to save space, the journal has kept the pages of this time, but no other messages and no failed attempts';
+const TOO_MANY_PAGES = `the list of people counts only the first ${countedWithCommas(PAGES_MAX, 'page')} of a firing`;
 
 interface Read {
   readonly reader: HistoryReader;

@@ -17,6 +17,9 @@ import type { AlertTexts } from '#views/views.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { SentPage } from './sent-pages.ts';
 
+/** The most pages of one firing. The firing keeps its first pages. */
+export const PAGES_MAX = 1_000;
+
 export interface Firing {
   /** If an edit has replaced the alert, the firing goes on with the fingerprint and the labels of the successor. */
   fingerprint: string;

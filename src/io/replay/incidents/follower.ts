@@ -17,10 +17,10 @@ import { continuesFiring } from '../timeline/events/alerts.ts';
 import { joinsCatchAll } from '../timeline/events/on-call.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';
-import { isTestPage, respondsTo, type Firing } from './firing.ts';
+import { isTestPage, PAGES_MAX, respondsTo, type Firing } from './firing.ts';
 import { Grouping } from './grouping.ts';
 import { homeOf } from './home.ts';
-import type { Incident } from './incident.ts';
+import { FIRINGS_MAX, type Incident } from './incident.ts';
 import { SentPages, type SentPage } from './sent-pages.ts';
 
 /**
@@ -28,8 +28,8 @@ import { SentPages, type SentPage } from './sent-pages.ts';
  * return from a dip, and a service may confirm a page. After a longer dip, the alert returns as a carried firing.
  */
 const SETTLE_MS = DAY_MS;
-/** The most pages, reassignments and notes of one firing. It keeps its first pages and reassignments, and its newest notes. */
-const LIMITS = { pages: 1_000, reassignments: 100, notes: 100, fingerprints: 100 } as const;
+/** The most reassignments, notes and fingerprints of one firing. It keeps its newest notes, and the first of the others. */
+const LIMITS = { reassignments: 100, notes: 100, fingerprints: 100 } as const;
 
 export interface Listeners {
   /** Selects the alerts whose firings are wanted. Null selects all alerts. */
@@ -195,10 +195,12 @@ export class IncidentFollower {
     let followed = this.#followedAmong(replaces).find(
       ({ firing: { end } }) => end === null || end.cause === 'replaced',
     );
+    const previous = this.#latest.get(fingerprint);
+    const isReturn = previous !== undefined && hasJustEnded(previous.firing, at);
     if (followed !== undefined) this.#latest.delete(followed.firing.fingerprint);
-    else if (isAfterDip || isBackAfterAck(this.#latest.get(fingerprint)?.firing, at)) {
-      followed = this.#latest.get(fingerprint);
-      if (followed !== undefined) followed.firing.dips++;
+    else if (previous !== undefined && (isAfterDip || (isReturn && outlastsDip(previous)))) {
+      followed = previous;
+      followed.firing.dips++;
     }
     if (followed === undefined) {
       this.#latest.delete(fingerprint);
@@ -282,7 +284,7 @@ export class IncidentFollower {
       const canBegin = isReassigned ? urgentPolicies.length > 0 : !firing.isCarried;
       if (about.policy !== undefined && canBegin) firing.isUrgent = true;
       const { pages } = firing;
-      if (pages.length < LIMITS.pages && pages.lastIndexOf(page) < 0) pages.push(page);
+      if (pages.length < PAGES_MAX && pages.lastIndexOf(page) < 0) pages.push(page);
     }
   }
 
@@ -382,14 +384,18 @@ export class IncidentFollower {
   }
 }
 
+/** Whether a firing has ended so shortly before the time `at` that a return of its alert is the same problem. */
+function hasJustEnded({ end }: Firing, at: number): boolean {
+  if (end === null) return false;
+  return ['recovered', 'pushed', 'expired'].includes(end.cause) && at < end.at + DIP_MS_MAX;
+}
+
 /**
- * Whether an alert that fires at the time `at` returns from a dip of an acknowledged firing. The state records no such
- * dip if the acknowledgement had no duration, and the alert escalates again. For people it is still the same problem.
+ * Whether a firing goes on when its alert returns, although the state has recorded no dip. The state records none after an
+ * acknowledgement without a duration, but for people it is still the same problem.
  */
-function isBackAfterAck(firing: Firing | undefined, at: number): boolean {
-  if (firing === undefined || firing.end === null || firing.lastOwner === null) return false;
-  const { at: endedAt, cause } = firing.end;
-  return ['recovered', 'pushed', 'expired'].includes(cause) && at < endedAt + DIP_MS_MAX;
+function outlastsDip({ firing, incident }: Followed): boolean {
+  return firing.lastOwner !== null || (incident?.firings.length ?? 0) >= FIRINGS_MAX;
 }
 
 function addNote({ notes }: Firing, note: Firing['notes'][number]): void {

@@ -7,7 +7,7 @@ import { DAY_MS, HOUR_MS } from '#base/lib/time/durations.ts';
 import { DIP_MS_MAX } from '#fold/alerting/on-call/dips.ts';
 import type { Firing } from './firing.ts';
 import type { Home } from './home.ts';
-import { FIRINGS_MAX, type Incident } from './incident.ts';
+import type { Incident } from './incident.ts';
 import { endOf } from './members.ts';
 
 /** An alert that fires again within this time rejoins its own incident. */
@@ -126,7 +126,7 @@ export class Grouping {
     // `complete` moves the end forward from here.
     const end = { at: -Infinity, cause: 'unknown' } as const;
     const open = {
-      incident: { home, first: firing, isCarried, firings: [], firingCount: 0, end },
+      incident: { home, first: firing, isCarried, firings: [], end },
       incomplete: new Set<Firing>(),
       witness: firing,
       lastBegunAt: at,
@@ -141,7 +141,7 @@ export class Grouping {
     const { first } = incident;
     const isTied = firing.seenAt === first.seenAt && firing.startedAt === first.startedAt;
     if (isTied && firing.fingerprint < first.fingerprints[0]) incident.first = firing;
-    if (incident.firingCount++ < FIRINGS_MAX) incident.firings.push(firing);
+    incident.firings.push(firing);
     open.incomplete.add(firing);
     open.witness = firing;
     this.#byFiring.set(firing, open);

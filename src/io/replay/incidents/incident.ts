@@ -10,15 +10,16 @@ export interface Incident {
   first: Firing;
   /** Whether the incident began before what was read. `first` is then only the earliest firing that is known. */
   readonly isCarried: boolean;
-  /** The firings in the order in which they joined, up to {@link FIRINGS_MAX}. */
+  /** The firings in the order in which they joined. */
   readonly firings: Firing[];
-  /** The number of firings, also beyond the limit. */
-  firingCount: number;
   /** When the last firing ended, with the cause that `endOf` chooses. Null while an alert fires. */
   end: Firing['end'];
 }
 
-/** The most firings that an incident lists. An alert that flaps for months has more. */
+/**
+ * Limits the memory of an incident whose alerts flap for days. From this number of firings on, an alert that returns
+ * continues its last firing, as after a dip.
+ */
 export const FIRINGS_MAX = 50_000;
 
 /** Returns the id of an incident, or null if the incident began before what was read. */

@@ -41,7 +41,7 @@ export function incidentRow(incident: Incident): IncidentRow {
     })),
     notes: notes.slice(-LISTED.notes).map(noteJson),
     alertCount: members.all.length,
-    firingCount: incident.firingCount + dips,
+    firingCount: incident.firings.length + dips,
   };
 }
 

@@ -136,7 +136,7 @@ it('begins another incident at midnight if the incident is over twelve hours old
   const incidents = await incidentsIn(recordingOf(scenario.log));
 
   expect(
-    incidents.map(({ first, firingCount }) => [minute(first.startedAt) / 60, firingCount]),
+    incidents.map(({ firings, first }) => [minute(first.startedAt) / 60, firings.length]),
   ).toEqual([
     [13, 42],
     [48, 6],
@@ -233,7 +233,7 @@ it('has a page that adds a responder beside the incident, and not as an incident
   expect(await linesOf(scenario)).toEqual(['0- a b']);
   for (const opened of [down('a'), labels]) {
     expect(await open(recording, scenario.now, opened)).toMatchObject({
-      incident: { firingCount: 2 },
+      incident: { firings: { length: 2 } },
       responders: [{ fingerprint: fingerprintOf(labels), pages: [{ person: 'ana' }] }],
     });
   }
@@ -257,7 +257,7 @@ it('gives the same incidents for each range, filter and address, also from a thi
   const all = await incidentsIn(recording);
   const described = (incidents: readonly Incident[]) =>
     incidents.map((each) => `${idOf(each)} ${lineOf(each)}`);
-  expect(all.filter(({ firingCount }) => firingCount > 1).length).toBeGreaterThan(5);
+  expect(all.filter(({ firings }) => firings.length > 1).length).toBeGreaterThan(5);
 
   for (let i = 0; i < 6; i++) {
     const from = START + Math.floor(random() * 5 * 24 * 60) * MINUTE + 1;
