@@ -82,6 +82,7 @@ export async function incidentDocument(
     links: linksOf(first, fired),
     breachedAt: timeOrNull(breachedAt ?? 0),
     startedAt: timeText(first.startedAt),
+    timedFrom: timeOrNull(first.timedFrom ?? 0),
     firstPagedAt: firstDeliveryOf(pages),
     acknowledged: answerJson(answer),
     ...endJson(end),

@@ -11,8 +11,8 @@ interface IncidentColumn {
 }
 
 export function incidentColumns(zone: string | null, isCsv: boolean): readonly IncidentColumn[] {
-  const spanBetween = (from: string, to: string | null): string => {
-    if (to === null) return '';
+  const spanBetween = (from: string | null, to: string | null): string => {
+    if (from === null || to === null) return '';
     return isCsv ? preciseSpanText(msBetween(from, to) ?? 0) : spanText(shownMsBetween(from, to));
   };
   return [
@@ -24,7 +24,7 @@ export function incidentColumns(zone: string | null, isCsv: boolean): readonly I
     { title: 'ANSWER', text: ({ answer }) => answer },
     {
       title: 'TO-ACK',
-      text: ({ acknowledged, startedAt }) => spanBetween(startedAt, acknowledged?.at ?? null),
+      text: ({ acknowledged, timedFrom }) => spanBetween(timedFrom, acknowledged?.at ?? null),
     },
     { title: 'LAST-OWNER', text: ({ lastOwner }) => lastOwner ?? '' },
     { title: 'POLICY', text: ({ policies }) => policies.join(', ') },
@@ -44,15 +44,15 @@ const CSV_COLUMNS: readonly IncidentColumn[] = [
   },
   {
     title: 'TO-ACK-SECONDS',
-    text: ({ acknowledged, startedAt }) =>
-      secondsCell(msBetween(startedAt, acknowledged?.at ?? null)),
+    text: ({ acknowledged, timedFrom }) =>
+      secondsCell(msBetween(timedFrom, acknowledged?.at ?? null)),
   },
   { title: 'ALERTS', text: ({ alertCount }) => String(alertCount) },
   { title: 'BEGAN-EARLIER', text: ({ isCarried }) => String(isCarried) },
 ];
 
-function msBetween(from: string, to: string | null): number | null {
-  return to === null ? null : Math.max(0, Date.parse(to) - Date.parse(from));
+function msBetween(from: string | null, to: string | null): number | null {
+  return from === null || to === null ? null : Math.max(0, Date.parse(to) - Date.parse(from));
 }
 
 function pagedText({ pages }: IncidentRow, mayLackPages: boolean): string {

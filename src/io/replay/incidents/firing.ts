@@ -32,6 +32,11 @@ export interface Firing {
   origin?: CheckAlert;
   /** When the alert fired. For a carried firing, it is the earliest time that is known. */
   readonly startedAt: number;
+  /**
+   * When the alert could first page, and the time to acknowledge begins. That is `startedAt`, unless the alert was muted
+   * at first. Null if the alert has been muted throughout.
+   */
+  timedFrom: number | null;
   /** When the reading first met the firing. It differs from `startedAt` only if the firing comes from a state. */
   readonly seenAt: number;
   /**

@@ -6,6 +6,7 @@
 import { DAY_MS } from '#base/lib/time/durations.ts';
 import type { Config } from '#commands/config/config.ts';
 import { labelValue } from '#commands/labels.ts';
+import { causeFrom } from '#commands/notifications/causes.ts';
 import { DIP_MS_MAX, dipEndOf } from '#fold/alerting/on-call/dips.ts';
 import { escalatingRoutesOf } from '#fold/alerting/on-call/directory.ts';
 import type { Alert, AlertingState } from '#state/state.ts';
@@ -18,8 +19,8 @@ import { joinsCatchAll } from '../timeline/events/on-call.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';
 import { isTestPage, PAGES_MAX, respondsTo, type Firing } from './firing.ts';
-import { Grouping } from './grouping.ts';
-import { homeOf } from './home.ts';
+import { Grouping, splitByMuting } from './grouping.ts';
+import { homeOf, routeOfKey } from './home.ts';
 import { FIRINGS_MAX, type Incident } from './incident.ts';
 import { SentPages, type SentPage } from './sent-pages.ts';
 
@@ -61,6 +62,8 @@ interface Followed {
   readonly urgentPolicies: string[];
   /** Whether the alert has fired at any time of the range. It has not if the range began in its dip. */
   isInRange: boolean;
+  /** Whether the alert has been able to page, or may have been. Muting then changes nothing about the firing. */
+  wasUnmuted: boolean;
 }
 
 export class IncidentFollower {
@@ -71,6 +74,8 @@ export class IncidentFollower {
   readonly #grouping: Grouping | null;
   /** The wanted incidents that are not complete yet. */
   readonly #wanted = new Set<Incident>();
+  /** The firings for whose sake an incident is wanted. */
+  readonly #selected = new WeakSet<Firing>();
   /** The latest firing of each alert, by fingerprint. */
   readonly #latest = new Map<string, Followed>();
   /** The firings that are not complete yet, also if their alert has fired again. */
@@ -159,6 +164,8 @@ export class IncidentFollower {
         if (firing?.end === null) firing.end = { at: event.at, cause: event.cause };
         return;
       }
+      case 'withhold':
+        return this.#onWithheld(event);
       case 'ack':
         return this.#onAck(event, annex ?? {});
       case 'noted': {
@@ -208,6 +215,8 @@ export class IncidentFollower {
       // After the range, a new firing matters only because it may join an incident of the range.
       if (this.#rangeEndedAt < Infinity && this.#grouping === null) return;
       followed = this.#add({ ...alert, startedAt: at, seenAt: at, isCarried });
+      // An alert that has paged stays in its incident, even if somebody silences it while it flaps.
+      followed.wasUnmuted ||= isReturn && previous.wasUnmuted;
       if (this.#grouping !== null && respondsTo(labels) === null) {
         const home = homeOf(
           this.config,
@@ -240,12 +249,41 @@ export class IncidentFollower {
     const { selects, wantsCarried } = this.#listeners;
     followed.isInRange ||= this.#rangeBeganAt < Infinity && this.#rangeEndedAt === Infinity;
     if (incident === undefined || (incident.isCarried && wantsCarried !== true)) return;
-    if (selects?.(firing, followed.isInRange) ?? followed.isInRange) this.#wanted.add(incident);
+    if (!(selects?.(firing, followed.isInRange) ?? followed.isInRange)) return;
+    this.#wanted.add(incident);
+    this.#selected.add(firing);
   }
 
-  #onEscalation({ alerts, escalation }: EventOf<'step' | 'paused' | 'stopped'>): void {
-    for (const { firing, urgentPolicies } of this.#followedAmong(alerts))
-      if (urgentPolicies.includes(escalation)) firing.isUrgent = true;
+  /**
+   * Notes which alerts are muted. Only an alert's home counts, because a time interval may mute only some of its routes.
+   * The decisions to notify are not read, because they would make a list a third slower.
+   */
+  #onWithheld({ at, firing, group, muted }: EventOf<'notify' | 'withhold'>): void {
+    const route = routeOfKey(this.config, group);
+    if (route === undefined) return;
+    const target = route.escalation ?? route.receiver;
+    for (const followed of this.#followedAmong(firing))
+      if (followed.incident?.home.target === target) unmute(followed, at);
+    for (const { by, fingerprint } of muted) {
+      const followed = this.#latest.get(fingerprint);
+      if (followed?.incident?.home.target !== target || followed.wasUnmuted) continue;
+      // Without a policy, no step shows that an earlier tick has notified of the alert. So only its first tick counts.
+      const isLater =
+        at - followed.firing.seenAt > Math.max(route.groupWaitMs, route.groupIntervalMs);
+      if (route.escalation === undefined && isLater) continue;
+      // An alert that inhibits another alert of its incident, such as a higher level of a check, pages for both.
+      const inhibitors = by.map((cause) => this.#latest.get(causeFrom(cause)?.subject ?? ''));
+      if (inhibitors.every((each) => each?.incident === followed.incident)) unmute(followed, at);
+      else followed.firing.timedFrom = null;
+    }
+  }
+
+  #onEscalation({ alerts, at, escalation }: EventOf<'step' | 'paused' | 'stopped'>): void {
+    for (const followed of this.#followedAmong(alerts)) {
+      const isUrgent = followed.urgentPolicies.includes(escalation);
+      followed.firing.isUrgent ||= isUrgent;
+      if (isUrgent || followed.incident?.home.target === escalation) unmute(followed, at);
+    }
   }
 
   #onAck(event: EventOf<'ack'>, { isSilenced }: Annex): void {
@@ -277,7 +315,9 @@ export class IncidentFollower {
   #onPage(event: EventOf<'accepted' | 'outcome'>, about: NonNullable<Annex['page']>): void {
     const page = this.#pages.take(event, about);
     if (page === undefined) return;
-    for (const { firing, urgentPolicies } of this.#followedAmong(event.firing)) {
+    for (const followed of this.#followedAmong(event.firing)) {
+      const { firing, urgentPolicies } = followed;
+      unmute(followed, event.at);
       // Only a policy of high urgency pages, and it may have been created or renamed since the firing. But a warning
       // that pages only because somebody has reassigned it begins no firing of high urgency.
       const isReassigned = firing.reassignments.length > 0;
@@ -302,12 +342,13 @@ export class IncidentFollower {
     const firing = {
       ...start,
       fingerprints,
+      timedFrom: start.startedAt,
       end: null,
       dips: 0,
       ...answers,
       ...lists,
     };
-    const followed = { firing, urgentPolicies: [], isInRange: false };
+    const followed = { firing, urgentPolicies: [], isInRange: false, wasUnmuted: start.isCarried };
     this.#latest.set(start.fingerprint, followed);
     if (this.#grouping !== null || this.#isWanted(firing)) this.#incomplete.add(followed);
     return followed;
@@ -376,12 +417,20 @@ export class IncidentFollower {
       firing.labels,
       labelValue(firing.source.annotations, 'summary'),
     );
+    firing.isUrgent &&= firing.timedFrom !== null;
     if (isInRange && this.#isWanted(firing)) this.#listeners.onFiring?.(firing);
     if (respondsTo(firing.labels) !== null) this.#listeners.onResponder?.(firing);
     const incident = this.#grouping?.complete(firing);
-    if (incident !== undefined && this.#wanted.delete(incident))
-      this.#listeners.onIncident?.(incident);
+    if (incident === undefined || !this.#wanted.delete(incident)) return;
+    for (const part of splitByMuting(incident))
+      if (part.firings.some((each) => this.#selected.has(each))) this.#listeners.onIncident?.(part);
   }
+}
+
+/** Notes that an alert can page at the time `at`. */
+function unmute(followed: Followed, at: number): void {
+  followed.wasUnmuted = true;
+  followed.firing.timedFrom ??= at;
 }
 
 /** Whether a firing has ended so shortly before the time `at` that a return of its alert is the same problem. */
@@ -392,10 +441,11 @@ function hasJustEnded({ end }: Firing, at: number): boolean {
 
 /**
  * Whether a firing goes on when its alert returns, although the state has recorded no dip. The state records none after an
- * acknowledgement without a duration, but for people it is still the same problem.
+ * acknowledgement without a duration, but for people it is still the same problem. A muted alert may flap between the
+ * decisions of its group, and must stay muted.
  */
-function outlastsDip({ firing, incident }: Followed): boolean {
-  return firing.lastOwner !== null || (incident?.firings.length ?? 0) >= FIRINGS_MAX;
+function outlastsDip({ firing: { lastOwner, timedFrom }, incident }: Followed): boolean {
+  return lastOwner !== null || timedFrom === null || (incident?.firings.length ?? 0) >= FIRINGS_MAX;
 }
 
 function addNote({ notes }: Firing, note: Firing['notes'][number]): void {

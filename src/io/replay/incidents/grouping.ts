@@ -1,5 +1,6 @@
 /**
- * Decides which incident a firing joins. It decides once, when the firing begins, so incidents never merge or split.
+ * Decides which incident a firing joins. It decides when the firing begins, so incidents never merge. Whether an alert is
+ * muted shows only later, so {@link splitByMuting} regroups a complete incident with muted alerts.
  * docs/reference/history-reference.md has the rules for users.
  */
 
@@ -56,12 +57,13 @@ export class Grouping {
    * with this alert.
    */
   add(firing: Firing, home: Home, replaces: readonly string[]): Incident {
-    const { fingerprint, seenAt } = firing;
-    const own = this.#ownIncident([...replaces, fingerprint], seenAt);
+    const { fingerprint, seenAt, timedFrom } = firing;
+    const at = Math.max(seenAt, timedFrom ?? 0);
+    const own = this.#ownIncident([...replaces, fingerprint], at);
     // If the replaced alert is not known, neither is the incident of its successor.
     const isCarried = replaces.length > 0 || seenAt < this.#certainFrom;
     const newest = replaces.length > 0 ? undefined : this.#newestByHome.get(home.key);
-    return this.#join(own ?? this.#place(firing, seenAt, home, newest, isCarried), firing);
+    return this.#join(own ?? this.#place(firing, at, home, newest, isCarried), firing);
   }
 
   /**
@@ -139,7 +141,7 @@ export class Grouping {
   #join(open: Open, firing: Firing): Incident {
     const { incident } = open;
     const { first } = incident;
-    const isTied = firing.seenAt === first.seenAt && firing.startedAt === first.startedAt;
+    const isTied = firing.seenAt === first.seenAt && firing.timedFrom === first.timedFrom;
     if (isTied && firing.fingerprint < first.fingerprints[0]) incident.first = firing;
     incident.firings.push(firing);
     open.incomplete.add(firing);
@@ -150,11 +152,31 @@ export class Grouping {
   }
 }
 
+/**
+ * Groups the firings of a complete incident again, if one of them was muted at first. Such a firing then counts from its
+ * `timedFrom`. The firings that were muted throughout form incidents of their own, so that they neither begin nor prolong
+ * an incident that has paged somebody.
+ */
+export function splitByMuting(incident: Incident): readonly Incident[] {
+  const { firings, home, isCarried } = incident;
+  if (isCarried || firings.every((each) => each.timedFrom === each.startedAt)) return [incident];
+  const muted = firings.filter(({ timedFrom }) => timedFrom === null);
+  const others = firings
+    .filter(({ timedFrom }) => timedFrom !== null)
+    .sort((a, b) => (a.timedFrom ?? 0) - (b.timedFrom ?? 0));
+  return [others, muted].flatMap((some) => {
+    const grouping = new Grouping(-Infinity);
+    for (const firing of some) grouping.add(firing, home, []);
+    return some.flatMap((firing) => grouping.complete(firing) ?? []);
+  });
+}
+
 function takesNewAlert(open: Open, at: number): boolean {
+  const stillFires = ({ end }: Firing): boolean => end === null || end.at > at;
   if (at >= open.closesAt || at > open.lastBegunAt + JOIN_MS) return false;
-  if (open.witness.end === null) return true;
+  if (stillFires(open.witness)) return true;
   for (const firing of open.incomplete) {
-    if (firing.end !== null) continue;
+    if (!stillFires(firing)) continue;
     open.witness = firing;
     return true;
   }

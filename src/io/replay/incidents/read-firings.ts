@@ -26,8 +26,9 @@ const SECTIONS = sectionsOf(
     'stopped',
     'outcome',
     'leader',
+    'withhold',
   ],
-  ['events.outcome'],
+  ['events.outcome', 'repeats', 'routine.sample', 'routine.withhold'],
 );
 
 /** `tables` and `sections` name what the caller's own listeners need in addition. */

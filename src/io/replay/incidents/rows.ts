@@ -1,6 +1,6 @@
 /** Turns an incident into a row of a list, as the API has it. */
 
-import { timeText } from '#base/lib/time/time-text.ts';
+import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
 import { labelPairs } from '#commands/labels.ts';
 import { noteStatementOf } from '#commands/on-call/acks.ts';
 import type { IncidentRow } from '#service/api/incidents.ts';
@@ -26,6 +26,7 @@ export function incidentRow(incident: Incident): IncidentRow {
     ...textsOf(combined),
     title: incidentTitle(incident, members),
     startedAt: timeText(startedAt),
+    timedFrom: timeOrNull(combined.timedFrom ?? 0),
     isCarried,
     ...endJson(end),
     dips,

@@ -8,7 +8,7 @@ export interface Counted {
   readonly alertnames: readonly string[];
   /** This time decides the day and the period. */
   readonly firedAt: number;
-  /** When the times to acknowledge and to resolve begin: at the firing, or when a reassignment gave it to the team. */
+  /** When the times to acknowledge and to resolve begin: when an alert could first page, or at a reassignment to the team. */
   readonly timedFrom: number;
   readonly answer: ReturnType<typeof answerOf>;
   /** When a person first acknowledged; null if nobody did. */

@@ -107,7 +107,7 @@ function countedOf(firing: Firing, owners: PastOwners, incident: Span): CountedF
   const firstPolicies = policies.filter((name) => !added.includes(name));
   return {
     alertnames: [labelValue(labels, 'alertname')],
-    timedFrom: startedAt,
+    timedFrom: Math.min(firing.timedFrom ?? startedAt, acknowledged?.at ?? Infinity),
     isUrgent: firing.isUrgent,
     dips: firing.dips,
     answer: answerOf(firing),

@@ -9,7 +9,7 @@ import { countedWithCommas as counted } from '#base/lib/text/counted.ts';
 import { codeBlock, escapeMarkdown, quoteLines, tableLines } from '#base/lib/text/markdown.ts';
 import { DAY_MS, durationText, HOUR_MS } from '#base/lib/time/durations.ts';
 import type { IncidentDocument } from './incident.ts';
-import { shownMsBetween } from './shown-span.ts';
+import { answerDelayText, shownMsBetween } from './shown-span.ts';
 
 /** The most alerts that the text names. It counts the others. */
 const NAMED_ALERTS_MAX = 5;
@@ -189,15 +189,10 @@ function summaryBlocks(
 }
 
 /** Returns a sentence with a space after it. It is empty if no acknowledgement was due, or if the history may lack it. */
-function answerSentence({
-  acknowledged,
-  isCarried,
-  people,
-  startedAt,
-  unknown,
-}: IncidentDocument): string {
+function answerSentence(incident: IncidentDocument): string {
+  const { acknowledged, isCarried, people, unknown } = incident;
   if (acknowledged !== null)
-    return `The first acknowledgement came after ${spanText(startedAt, acknowledged.at)}, from ${acknowledged.by}. `;
+    return `The first acknowledgement came ${answerDelayText(incident, acknowledged.at, roundedText)}, from ${acknowledged.by}. `;
   return people.length === 0 || isCarried || unknown.length > 0 ? '' : 'Nobody acknowledged. ';
 }
 
@@ -297,6 +292,7 @@ function stageRows(incident: IncidentDocument, times: Times): readonly (readonly
     [loneAt, 'A member began to page without a majority'],
     [breachedAt, 'The breach began'],
     [startedAt, 'The first alert fired'],
+    [incident.timedFrom !== startedAt && incident.timedFrom, 'The alert was no longer muted'],
     [failed?.failedAt, `Attempts to reach ${failed?.person} began to fail`],
     [firstPagedAt, `${firstPage} ${failed ? 'got through' : 'was sent'}`],
     [firstPagedAt === null && unconfirmedAt, 'A page was attempted; its delivery is unconfirmed'],
@@ -325,9 +321,13 @@ function alertBlocks({ alertCount, alerts, labels }: IncidentDocument): readonly
   ]);
 }
 
-/** Returns the time between two instants, so that it agrees with the whole seconds that the text shows. From a day on, it has only whole hours. */
+/** Returns the time between two instants, so that it agrees with the whole seconds that the text shows. */
 function spanText(from: string, to: string): string {
-  const ms = shownMsBetween(from, to);
+  return roundedText(shownMsBetween(from, to));
+}
+
+/** From a day on, the text has only whole hours. */
+function roundedText(ms: number): string {
   return durationText(ms < DAY_MS ? ms : Math.round(ms / HOUR_MS) * HOUR_MS);
 }
 

@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { labels, optionalTime, outageList, stringList, time } from './common-schemas.ts';
 import { incidentGraphSchema } from './incident-graph.ts';
+import { timedFrom } from './incidents.ts';
 import { AT_ANY_TIME, inPath, json, type Operation } from './operation.ts';
 
 const ending = z
@@ -97,6 +98,7 @@ export const incidentDocumentSchema = z.lazy(() =>
       'When the breach of the first alert began, if it waited for `for`.',
     ),
     startedAt: time,
+    timedFrom,
     firstPagedAt: optionalTime.describe('The first delivered page.'),
     acknowledged: acknowledged.describe('The first acknowledgement by a person.'),
     endedAt: optionalTime.describe('Null while an alert fires, and if the end is unknown.'),

@@ -1,7 +1,7 @@
 /** The rows that `GET /history/incidents` and `tocsin incidents` share, and the search's operation. */
 
 import { z } from 'zod';
-import { labels, outageList, stringList, time } from './common-schemas.ts';
+import { labels, optionalTime, outageList, stringList, time } from './common-schemas.ts';
 import { AT_ANY_TIME, inQuery, json, limitParameter, type Operation } from './operation.ts';
 
 export const INCIDENT_ANSWERS = ['acknowledged', 'held', 'unanswered'] as const;
@@ -23,6 +23,10 @@ export const BY_PARAMETER = inQuery(
   z.enum(['incident']),
 );
 
+export const timedFrom = optionalTime.describe(
+  'When the time to acknowledge begins. That is `startedAt`, unless the alerts were muted at first. Null if they were muted throughout.',
+);
+
 export const incidentRowSchema = z.lazy(() =>
   z
     .object({
@@ -36,6 +40,7 @@ export const incidentRowSchema = z.lazy(() =>
       summary: z.string(),
       description: z.string(),
       startedAt: time,
+      timedFrom,
       isCarried: z
         .boolean()
         .describe(

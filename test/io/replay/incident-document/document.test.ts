@@ -181,13 +181,11 @@ it('has lines for holds, expired acknowledgements, reassignments, silences and r
 
   expect(linesOf(await documentOf(scenario.wait('4m')))).toMatchInlineSnapshot(`
     [
-      "01:00 2 alerts fired",
+      "01:00 Down on h1 fired",
       "01:00 ana was paged by webhook and webhook 2",
       "02:00 ana acknowledged Down on h1",
       "03:00 Down on h2 fired",
-      "04:00 2 alerts are held, because ana acknowledged a similar alert",
-      "04:00 the hold under the acknowledgement of ana ended (Down on h3)",
-      "04:00 Down on h3 was muted by silence s-0 of alice",
+      "04:00 Down on h2 is held, because ana acknowledged a similar alert",
       "04:00 ana was notified by webhook and webhook 2",
       "05:00 the configuration was reloaded: escalation ops: step 2 now waits 40m instead of 30m",
       "07:00 the acknowledgement of ana expired (Down on h1)",

@@ -4,12 +4,13 @@ import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import { isPageByHand } from '#base/lib/text/alert-names.ts';
 import { isTestSummary } from '#base/lib/text/test-page.ts';
 import type { FoundIncidents, IncidentRow } from '#service/api/incidents.ts';
+import { answerDelayText } from '#service/api/shown-span.ts';
 import { Button } from '../../../components/button.tsx';
 import { DownloadLink } from '../../../components/download.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Mark } from '../../../components/mark.tsx';
 import { Empty, Loading, Outages, Problem } from '../../../components/notices.tsx';
-import { afterText, endingText } from '../../../components/notifications/ending-text.ts';
+import { endingText } from '../../../components/notifications/ending-text.ts';
 import { PastNotes } from '../../../components/notifications/past-notes.tsx';
 import { submitWith } from '../../../components/submit.ts';
 import { Time } from '../../../components/time/time.tsx';
@@ -277,7 +278,7 @@ function sentencesOf(incident: IncidentRow): readonly string[] {
     answer === 'held' &&
       `Held under the acknowledgement of ${acknowledged ? 'an alike alert' : lastOwner}.`,
     acknowledged !== null &&
-      `Acknowledged by ${acknowledged.by} ${afterText(startedAt, acknowledged.at)}.`,
+      `Acknowledged by ${acknowledged.by} ${answerDelayText(incident, acknowledged.at, spanText)}.`,
     answer === 'unanswered' && paged.length > 0 && 'Nobody acknowledged.',
     lastOwner !== firstOwner && `${lastOwner} had it last.`,
     endedAt !== null && endingText(ending, startedAt, endedAt),

@@ -4,6 +4,7 @@ import type { ComponentChildren } from 'preact';
 import { isPageByHand } from '#base/lib/text/alert-names.ts';
 import { listText, oneLine } from '#base/lib/text/message-words.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
+import { answerDelayText } from '#service/api/shown-span.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Icon, type IconName } from '../../../components/icon.tsx';
 import type { Tone } from '../../../components/mark.tsx';
@@ -11,6 +12,7 @@ import { afterText, endingText } from '../../../components/notifications/ending-
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { namesText } from '../../../core/names.ts';
+import { spanText } from '../../../core/time.ts';
 import { AckTerms } from '../../alerts/actions/acks.tsx';
 import { withUserFirst } from '../../alerts/list/needs.ts';
 import { troublesOf } from '../../alerts/list/progress.tsx';
@@ -230,7 +232,8 @@ function Ended(incident: IncidentDocument) {
         people.length > 0 && 'Nobody acknowledged.'
       ) : (
         <>
-          <bdi>{acknowledged.by}</bdi> acknowledged {afterText(startedAt, acknowledged.at)}.
+          <bdi>{acknowledged.by}</bdi> acknowledged{' '}
+          {answerDelayText(incident, acknowledged.at, spanText)}.
         </>
       )}
     </Line>
