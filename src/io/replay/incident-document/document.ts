@@ -38,13 +38,12 @@ const LEAD_MS = HOUR_MS;
 /** The range of the full report begins this long before the incident, and ends this long after it. */
 const REPORT_MARGIN_MS = 10 * MINUTE_MS;
 
-/** `responders` has the pages by hand that have added a responder. */
 export async function incidentDocument(
   recording: Recording,
-  { incident, responders }: { readonly incident: Incident; readonly responders: readonly Firing[] },
+  incident: Incident,
   reading: Reading,
 ): Promise<IncidentDocument> {
-  const { end, firings, first, isCarried } = incident;
+  const { end, firings, first, isCarried, responders } = incident;
   const members = new Members(incident);
   const timeline = new IncidentTimeline(incident, members);
   const { breachedAt, fired, lastConfig, reader, state } = await readEvents(

@@ -30,7 +30,7 @@ export async function openIncident(
   }
   const reading = await withJournal(recording, asked);
   const found = await findIncident(recording, address, reading);
-  if (found.incident !== null) return incidentDocument(recording, found, reading);
+  if (found.incident !== null) return incidentDocument(recording, found.incident, reading);
   const lacking = found.unknown.find(({ cause }) => cause !== 'after the log');
   if (lacking !== undefined)
     return { code: 'incident-not-recorded', detail: lackText(id, lacking) };

@@ -43,6 +43,14 @@ export function combinedFiring(incident: Incident): Firing {
   };
 }
 
+/** Returns a firing with the pages and the notes of its incident's responders too. */
+export function withResponders(firing: Firing, { responders }: Incident): Firing {
+  if (responders.length === 0) return firing;
+  const all = [firing, ...responders];
+  const pages = all.flatMap((each) => each.pages).sort((a, b) => a.at - b.at);
+  return { ...firing, pages, notes: distinctNotes(all) };
+}
+
 /** Returns the notes of some firings, oldest first. A note on several alerts appears once. */
 export function distinctNotes(firings: readonly Firing[]): FiringNote[] {
   const lastAt = new Map<string, number>();

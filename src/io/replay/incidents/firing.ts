@@ -5,8 +5,13 @@
 
 import { alertTitle } from '#base/lib/text/alert-title.ts';
 import { ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
-import { INCIDENT_LABEL, parseIncidentAddress } from '#base/lib/text/incident-id.ts';
+import {
+  INCIDENT_LABEL,
+  parseIncidentAddress,
+  type IncidentAddress,
+} from '#base/lib/text/incident-id.ts';
 import { isTestSummary } from '#base/lib/text/test-page.ts';
+import { DAY_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { alertTexts } from '#base/template/alert-texts.ts';
 import { labelValue, type Labels } from '#commands/labels.ts';
 import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
@@ -19,6 +24,8 @@ import type { SentPage } from './sent-pages.ts';
 
 /** The most pages of one firing. The firing keeps its first pages. */
 export const PAGES_MAX = 1_000;
+/** A message that tells of an alert's end may be sent this long after that end. */
+const AFTER_END_MS = DAY_MS;
 
 export interface Firing {
   /** If an edit has replaced the alert, the firing goes on with the fingerprint and the labels of the successor. */
@@ -85,10 +92,9 @@ export function isTestPage(labels: Labels, summary: string): boolean {
 }
 
 /** For a page by hand that adds a responder, returns the address of the incident. Such a page is no incident itself. */
-export function respondsTo(labels: Labels): string | null {
+export function respondsTo(labels: Labels): IncidentAddress | null {
   if (labelValue(labels, 'alertname') !== PAGE_ALERT_NAME) return null;
-  const address = labelValue(labels, INCIDENT_LABEL);
-  return parseIncidentAddress(address) === null ? null : address;
+  return parseIncidentAddress(labelValue(labels, INCIDENT_LABEL));
 }
 
 /** Returns how a firing was first answered. */
@@ -118,4 +124,17 @@ export function textsOf({
 /** Returns the word for an ending, such as `resolved` or `expired`. */
 export function endingOf(cause: NonNullable<Firing['end']>['cause']): string {
   return cause === 'replaced' || cause === 'unknown' ? cause : ENDINGS_BY_CAUSE[cause];
+}
+
+/** Returns how far a firing is from the minute of an address, or Infinity if the address cannot mean that firing. */
+export function fitOf(
+  { end, fingerprints, seenAt }: Firing,
+  { at, fingerprint }: IncidentAddress,
+): number {
+  if (!fingerprints.includes(fingerprint) || seenAt >= at + 2 * MINUTE_MS) return Infinity;
+  // The clock of a message may be a moment behind the log.
+  if (seenAt >= at + MINUTE_MS) return 1;
+  const endedBeforeMs = at - (end?.at ?? Infinity);
+  if (endedBeforeMs <= 0) return 0;
+  return endedBeforeMs <= AFTER_END_MS ? 1 + endedBeforeMs : Infinity;
 }

@@ -3,6 +3,7 @@
  * an unknown part. Its memory holds the open incidents, and the firings and pages of the last two days.
  */
 
+import type { IncidentAddress } from '#base/lib/text/incident-id.ts';
 import { DAY_MS } from '#base/lib/time/durations.ts';
 import type { Config } from '#commands/config/config.ts';
 import { labelValue } from '#commands/labels.ts';
@@ -18,7 +19,7 @@ import { continuesFiring } from '../timeline/events/alerts.ts';
 import { joinsCatchAll } from '../timeline/events/on-call.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';
-import { isTestPage, PAGES_MAX, respondsTo, type Firing } from './firing.ts';
+import { fitOf, isTestPage, PAGES_MAX, respondsTo, type Firing } from './firing.ts';
 import { Grouping, splitByMuting } from './grouping.ts';
 import { homeOf, routeOfKey } from './home.ts';
 import { FIRINGS_MAX, type Incident } from './incident.ts';
@@ -81,6 +82,8 @@ export class IncidentFollower {
   /** The firings that are not complete yet, also if their alert has fired again. */
   readonly #incomplete = new Set<Followed>();
   readonly #pages = new SentPages();
+  /** The pages that have added a responder to an incident that is not complete yet, each with the address that it names. */
+  readonly #responders = new Map<Firing, IncidentAddress>();
   /** The time at which the range has begun; Infinity while the day before the range is read. */
   #rangeBeganAt: number;
   /** The time at which the range has ended; Infinity until then. */
@@ -350,6 +353,8 @@ export class IncidentFollower {
     };
     const followed = { firing, urgentPolicies: [], isInRange: false, wasUnmuted: start.isCarried };
     this.#latest.set(start.fingerprint, followed);
+    const address = respondsTo(start.labels);
+    if (address !== null) this.#responders.set(firing, address);
     if (this.#grouping !== null || this.#isWanted(firing)) this.#incomplete.add(followed);
     return followed;
   }
@@ -422,8 +427,14 @@ export class IncidentFollower {
     if (respondsTo(firing.labels) !== null) this.#listeners.onResponder?.(firing);
     const incident = this.#grouping?.complete(firing);
     if (incident === undefined || !this.#wanted.delete(incident)) return;
-    for (const part of splitByMuting(incident))
+    for (const part of splitByMuting(incident)) {
+      for (const [page, address] of this.#responders) {
+        if (!part.firings.some((each) => fitOf(each, address) <= 1)) continue;
+        part.responders.push(page);
+        this.#responders.delete(page);
+      }
       if (part.firings.some((each) => this.#selected.has(each))) this.#listeners.onIncident?.(part);
+    }
   }
 }
 

@@ -128,7 +128,7 @@ export class Grouping {
     // `complete` moves the end forward from here.
     const end = { at: -Infinity, cause: 'unknown' } as const;
     const open = {
-      incident: { home, first: firing, isCarried, firings: [], end },
+      incident: { home, first: firing, isCarried, firings: [], responders: [], end },
       incomplete: new Set<Firing>(),
       witness: firing,
       lastBegunAt: at,

@@ -12,6 +12,8 @@ export interface Incident {
   readonly isCarried: boolean;
   /** The firings in the order in which they joined. */
   readonly firings: Firing[];
+  /** The pages by hand that have added a responder, up to a day after the incident's end. Oldest first. */
+  readonly responders: Firing[];
   /** When the last firing ended, with the cause that `endOf` chooses. Null while an alert fires. */
   end: Firing['end'];
 }

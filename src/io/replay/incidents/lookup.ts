@@ -1,24 +1,21 @@
 /** Finds the incident that an address opens: its id, or any minute and fingerprint of a member. */
 
-import { parseIncidentAddress, type IncidentAddress } from '#base/lib/text/incident-id.ts';
+import type { IncidentAddress } from '#base/lib/text/incident-id.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { withJournal } from '../reader/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Unknown } from '../recording/unknown.ts';
-import { respondsTo, type Firing } from './firing.ts';
+import { fitOf, respondsTo, type Firing } from './firing.ts';
 import { leadInOf, UNCERTAIN_MS } from './grouping.ts';
 import type { Incident } from './incident.ts';
 import { readFirings } from './read-firings.ts';
 import type { Reading } from './read-incidents.ts';
 
 export type Lookup =
-  /** `responders` has the pages by hand that have added a responder, up to a day after the incident's end. */
-  | { readonly incident: Incident; readonly responders: readonly Firing[] }
+  | { readonly incident: Incident }
   /** `unknown` has the unknown parts around the minute of the address, which may hide the incident. */
   | { readonly incident: null; readonly unknown: readonly Unknown[] };
 
-/** A message that tells of an alert's end may be sent this long after that end. */
-const AFTER_END_MS = DAY_MS;
 /** An address may lie this long after the end of the history, because a browser's clock may be ahead. */
 const FUTURE_MS = HOUR_MS;
 /** Each try to find the start of a long incident looks back this many times as far as the try before. */
@@ -84,35 +81,7 @@ async function findFrom(
     },
   });
   const { incident } = best;
-  if (incident !== null && at <= reader.endsAt + FUTURE_MS) {
-    const byAlert = Map.groupBy(
-      incident.firings.flatMap((firing) => firing.fingerprints.map((key) => ({ firing, key }))),
-      ({ key }) => key,
-    );
-    const responders = pages.filter((page) => {
-      const named = namedBy(page);
-      const members = (named && byAlert.get(named.fingerprint)) ?? [];
-      return members.some(({ firing }) => named !== null && fitOf(firing, named) <= 1);
-    });
-    return { incident, responders: responders.sort((a, b) => a.seenAt - b.seenAt) };
-  }
+  if (incident !== null && at <= reader.endsAt + FUTURE_MS) return { incident };
   const page = pages.find((each) => fitOf(each, address) < Infinity);
-  return { incident: null, unknown: reader.unknown, ...(page && { named: namedBy(page) }) };
-}
-
-function namedBy({ labels }: Firing): IncidentAddress | null {
-  return parseIncidentAddress(respondsTo(labels) ?? '');
-}
-
-/** Returns how far a firing is from the minute of an address, or Infinity if the address cannot mean that firing. */
-function fitOf(
-  { end, fingerprints, seenAt }: Firing,
-  { at, fingerprint }: IncidentAddress,
-): number {
-  if (!fingerprints.includes(fingerprint) || seenAt >= at + 2 * MINUTE_MS) return Infinity;
-  // The clock of a message may be a moment behind the log.
-  if (seenAt >= at + MINUTE_MS) return 1;
-  const endedBeforeMs = at - (end?.at ?? Infinity);
-  if (endedBeforeMs <= 0) return 0;
-  return endedBeforeMs <= AFTER_END_MS ? 1 + endedBeforeMs : Infinity;
+  return { incident: null, unknown: reader.unknown, ...(page && { named: respondsTo(page.labels) }) };
 }

@@ -5,8 +5,9 @@
  */
 
 import { DAY_MS } from '#base/lib/time/durations.ts';
-import { labelValue } from '#commands/labels.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
+import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
 import { equalMatchers, matchesAll } from '#state/match/matching.ts';
 import { withJournal } from '../reader/plan.ts';
 import type { Question } from '../reader/question.ts';
@@ -14,6 +15,7 @@ import type { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Period } from '../shifts/served-shifts.ts';
 import { AlertFilter, isSelectedBy, type AlertQuery } from '../timeline/alert-filter.ts';
+import { respondsTo } from './firing.ts';
 import type { Incident } from './incident.ts';
 import { readFirings } from './read-firings.ts';
 
@@ -30,6 +32,17 @@ export interface IncidentsQuestion extends Reading, Pick<Question, 'range'> {
 /** Firings that are further apart than this belong to different incidents, unless firings between them connect them. */
 const APART_MS = 2 * DAY_MS;
 
+/** Also selects each page that adds a responder, because such a page has none of the labels of its incident. */
+class WithResponders extends AlertFilter {
+  override mayMatchJson(json: string): boolean {
+    return super.mayMatchJson(json) || json.includes(PAGE_ALERT_NAME);
+  }
+
+  override matches(key: string | undefined, labels: Labels): boolean {
+    return super.matches(key, labels) || respondsTo(labels) !== null;
+  }
+}
+
 /** Passes the incidents of a range to the listener, and returns the reader of the range. */
 export async function readIncidents(
   recording: Recording,
@@ -43,7 +56,7 @@ export async function readIncidents(
   let shared: readonly Matcher[] | undefined;
   const reader = await readFirings(recording, {
     ...question,
-    alertFilter: new AlertFilter(alerts),
+    alertFilter: new WithResponders(alerts),
     // A carried part of an incident may have its beginning among the hidden members.
     wantsCarried: true,
     onIncident(incident) {
@@ -67,7 +80,9 @@ export async function readIncidents(
         from: from <= beginsAt ? range.from : recording.clock.pointAt(Math.min(from, endsAt)),
         to: to >= endsAt ? range.to : recording.clock.pointAt(Math.max(to, beginsAt)),
       },
-      alertFilter: shared?.length ? new AlertFilter({ kind: 'matchers', matchers: shared }) : null,
+      alertFilter: shared?.length
+        ? new WithResponders({ kind: 'matchers', matchers: shared })
+        : null,
       // An incident without a wanted alert need not be followed to its end.
       selects: ({ fingerprint, labels }, isInRange) =>
         isInRange && isSelectedBy(alerts, labels, fingerprint),

@@ -4,7 +4,7 @@ import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
 import { labelPairs } from '#commands/labels.ts';
 import { noteStatementOf } from '#commands/on-call/acks.ts';
 import type { IncidentRow } from '#service/api/incidents.ts';
-import { combinedFiring, commonLabels } from './combined.ts';
+import { combinedFiring, commonLabels, withResponders } from './combined.ts';
 import { answerOf, endingOf, textsOf, type Firing, type FiringNote } from './firing.ts';
 import { addressOf, idOf, type Incident } from './incident.ts';
 import { Members } from './members.ts';
@@ -14,7 +14,7 @@ import { incidentTitle } from './title.ts';
 const LISTED = { pages: 100, notes: 20 } as const;
 
 export function incidentRow(incident: Incident): IncidentRow {
-  const combined = combinedFiring(incident);
+  const combined = withResponders(combinedFiring(incident), incident);
   const members = new Members(incident);
   const { acknowledged, dips, end, fingerprint, isCarried, isUrgent, lastOwner } = combined;
   const { notes, pages, policies, startedAt } = combined;

@@ -15,7 +15,7 @@ import type { IsOfTeam } from '../shifts/past-owners.ts';
 import type { Period } from '../shifts/served-shifts.ts';
 import type { AlertQuery } from '../timeline/alert-filter.ts';
 import { unknownText } from '../timeline/unknown-events.ts';
-import { answerToIncident } from './combined.ts';
+import { answerToIncident, withResponders } from './combined.ts';
 import { answerOf, durationMsOf, endingOf, textsOf, type Firing } from './firing.ts';
 import type { Incident } from './incident.ts';
 import { readIncidents } from './read-incidents.ts';
@@ -41,8 +41,17 @@ export async function searchIncidents(
   const question = { ...asked, journal: await journalOf(recording), wantsCarried: !terms.isUrgent };
   const alerts = alertQueryOf(terms);
   const period = await periodOf(recording, asked.range);
-  const isMatch = (firing: Firing): boolean =>
-    isOfTeam?.(firing.policies, firing.startedAt) !== false && meetsTerms(firing, terms, period);
+  const isMatch = (firing: Firing, incident: Incident): boolean => {
+    // The review counts an incident for its own policies, but counts a responder's page for the policy that sent the page.
+    const helping = terms.isUrgent ? [] : incident.responders.flatMap(({ policies }) => policies);
+    const whole = {
+      ...withResponders(firing, incident),
+      policies: [...firing.policies, ...helping],
+    };
+    return (
+      isOfTeam?.(firing.policies, firing.startedAt) !== false && meetsTerms(whole, terms, period)
+    );
+  };
 
   const matches = new Matches(terms.limit);
   const reader = await readIncidents(recording, {
@@ -54,7 +63,7 @@ export async function searchIncidents(
       // The review counts an incident only for the period in which it began.
       if (terms.isUrgent && (startedAt < period.from || !firings.some(({ isUrgent }) => isUrgent)))
         return;
-      if (!firings.some(isMatch)) return;
+      if (!firings.some((each) => isMatch(each, incident))) return;
       const course = { incident, fingerprint, startedAt, end, ...answerToIncident(incident) };
       if (hasWantedCourse(course, terms)) matches.add(course);
     },

@@ -2,7 +2,14 @@
 
 import { labelValue } from '#commands/labels.ts';
 import type { AlertingState } from '#state/state.ts';
-import { answerOf, durationMsOf, endingOf, isTestPage, type Firing } from '../incidents/firing.ts';
+import {
+  answerOf,
+  durationMsOf,
+  endingOf,
+  isTestPage,
+  respondsTo,
+  type Firing,
+} from '../incidents/firing.ts';
 import type { Incident } from '../incidents/incident.ts';
 import { readFirings } from '../incidents/read-firings.ts';
 import type { SentPage } from '../incidents/sent-pages.ts';
@@ -33,6 +40,10 @@ export async function readFacts(
   const sent: SentPage[] = [];
   /** A page itself names only its first alerts, so its firings supply the other names. */
   const alertnames = new Map<SentPage, Set<string>>();
+  const countFor = ({ labels }: Firing, pages: readonly SentPage[]): void => {
+    for (const page of pages)
+      alertnames.getOrInsert(page, new Set()).add(labelValue(labels, 'alertname'));
+  };
   const reader = await readFirings(recording, {
     ...reading,
     // The first pages of a period may belong to an interruption that began just before it.
@@ -57,11 +68,11 @@ export async function readFacts(
       if (!page.alerts.some(({ labels, summary }) => isTestPage(labels, summary))) sent.push(page);
     },
     onFiring(firing) {
-      const alertname = labelValue(firing.labels, 'alertname');
-      for (const page of firing.pages)
-        alertnames.set(page, (alertnames.get(page) ?? new Set<string>()).add(alertname));
+      if (respondsTo(firing.labels) === null) countFor(firing, firing.pages);
     },
     onIncident(incident) {
+      // A page to a responder counts for the alert that began the incident.
+      for (const { pages } of incident.responders) countFor(incident.first, pages);
       if (!incident.firings.some(({ isUrgent }) => isUrgent)) return;
       const span = spanOf(incident);
       for (const firing of incident.firings) firings.push(countedOf(firing, owners, span));
@@ -74,7 +85,9 @@ export async function readFacts(
     zone: hoursZone ?? page.zone,
     isDelivered: page.result === 'delivered',
     alertnames: [
-      ...page.alerts.map(({ labels }) => labelValue(labels, 'alertname')),
+      ...page.alerts.flatMap(({ labels }) =>
+        respondsTo(labels) === null ? labelValue(labels, 'alertname') : [],
+      ),
       ...(alertnames.get(page) ?? []),
     ],
     teams: owners.teamsOfPolicies(page.policies, page.at),

@@ -272,12 +272,12 @@ export class AlertFilter implements SelectedAlerts {
   }
 
   /** Whether the query matches an alert. Unlike {@link select}, this does not remember the alert. */
-  matches(key: string, labels: Labels): boolean {
+  matches(key: string | undefined, labels: Labels): boolean {
     return isSelectedBy(this.#query, labels, key);
   }
 
   select(labels: Labels, known?: string): boolean {
-    if (!isSelectedBy(this.#query, labels, known)) return false;
+    if (!this.matches(known, labels)) return false;
     this.#alerts.set(known ?? fingerprint(labels), labels);
     return true;
   }

@@ -233,8 +233,10 @@ it('has a page that adds a responder beside the incident, and not as an incident
   expect(await linesOf(scenario)).toEqual(['0- a b']);
   for (const opened of [down('a'), labels]) {
     expect(await open(recording, scenario.now, opened)).toMatchObject({
-      incident: { firings: { length: 2 } },
-      responders: [{ fingerprint: fingerprintOf(labels), pages: [{ person: 'ana' }] }],
+      incident: {
+        firings: { length: 2 },
+        responders: [{ fingerprint: fingerprintOf(labels), pages: [{ person: 'ana' }] }],
+      },
     });
   }
 });

@@ -2,6 +2,7 @@
 
 import { beforeAll, expect, it } from 'vitest';
 import { incidentsCommand } from '../../../../src/io/cli/history/incidents.ts';
+import { reviewCommand } from '../../../../src/io/cli/history/review.ts';
 import { runTool } from '../../../../src/io/cli/node-tools.ts';
 import type { Work } from '../../../../src/io/daemon/app/history/event-queries.ts';
 import { incidents } from '../../../../src/io/daemon/app/history/incidents.ts';
@@ -9,12 +10,12 @@ import type { Range } from '../../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
 import { INCIDENTS_OPERATION } from '../../../../src/io/service/api/incidents.ts';
 import type { FoundIncidents } from '../../../../src/io/service/api/incidents.ts';
-import { end, fingerprintOf, START } from '../../../projections/on-call/scenario.ts';
+import { ack, end, fingerprintOf, START } from '../../../projections/on-call/scenario.ts';
 import type { Scenario } from '../../../support/scenario.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
-import { ask, recorded } from '../incident.ts';
+import { ask, recorded, scenarioWith } from '../incident.ts';
 import { ALL, recordingOf, writeJournal } from '../journal/journals.ts';
-import { acknowledge, company, down } from './company.ts';
+import { acknowledge, COMPANY, company, down } from './company.ts';
 
 const STAGING = { ...down('h3'), env: 'staging' };
 const FULL = { alertname: 'Full', severity: 'warning' };
@@ -143,4 +144,36 @@ it('tocsin incidents prints a table and CSV, also on a running node', async () =
   );
   expect(csv).toContain('last_owner,policy,firings,id,note,lasted_seconds,to_ack_seconds');
   expect(csv).toContain("'=Replaced the Cable,600,60");
+});
+
+it("finds an incident by its responder, also through the review's links", async () => {
+  const quiet = COMPANY.replace('interval: 3m', 'interval: 1d');
+  const helped = ack(
+    scenarioWith(quiet).push(down('h1')).wait('2m'),
+    down('h1'),
+    'ana',
+    7 * 86_400_000,
+  );
+  const id = `20260105-0000-${fingerprintOf(down('h1'))}`;
+  const labels = ['alertname', 'TocsinPage', 'id', '1', 'incident', id, 'to', 'ben'];
+  // The request comes days after the start, so an alert filter could skip its day.
+  helped.wait('50h').append({ kind: 'page', labels, to: 'ben', summary: 'Help', author: 'ana' });
+  const directory = await recorded(helped.wait('5m'));
+  await writeJournal(directory, helped.log);
+  const recording = recordingOf(helped.log, [directory]);
+
+  const review = JSON.parse((await ask(reviewCommand, directory, '-o', 'json')).text);
+
+  expect(review.alerts).toMatchObject([{ alertname: 'Down', current: { interruptions: 2 } }]);
+  for (const query of [
+    'person=ben',
+    'person=ben&hour=0-23',
+    'filter=Down&hour=2',
+    'filter=host="h1"&person=ben',
+  ]) {
+    expect((await search(recording, query)).incidents, `${query}`).toMatchObject([
+      { id, pages: [{ person: 'ana' }, { person: 'ben' }] },
+    ]);
+  }
+  expect((await search(recording, 'person=ben&hour=0')).count).toBe(0);
 });

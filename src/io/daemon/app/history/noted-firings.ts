@@ -65,7 +65,7 @@ async function firingsOfIncident(
 ): Promise<readonly NotedFiring[] | null> {
   const found = await findIncident(recording, address, { isQuick: true, onProgress });
   if (found.incident === null) return null;
-  const { incident, responders } = found;
+  const { incident } = found;
   const { clock } = recording;
   const notesOf = ({ notes }: Firing): Firing['notes'] =>
     notes.filter((note) => note.text.trim() === text.trim());
@@ -88,7 +88,7 @@ async function firingsOfIncident(
   }
   const { writtenAt } = withdrawal;
   // The incident also shows the notes on the pages of its responders.
-  const firings = [...incident.firings, ...responders];
+  const firings = [...incident.firings, ...incident.responders];
   const all = firings.flatMap(notesOf);
   const selected = new Set(withRepetitions(all, ({ at }) => at === (writtenAt ?? at)));
   return firings
