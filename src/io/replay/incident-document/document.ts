@@ -26,7 +26,7 @@ import { AlertNames } from '../report/alert-names.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { unknownText } from '../timeline/unknown-events.ts';
 import { LonePageLines } from './lone-pages.ts';
-import { firstDeliveryOf, peopleOf, respondersOf } from './people.ts';
+import { firstDeliveryOf, peopleOf, requestsOf, responderOf, type Request } from './people.ts';
 import { IncidentTimeline, TIMELINE_SECTIONS } from './timeline.ts';
 
 /** The most alerts that a document lists with their labels. */
@@ -46,11 +46,13 @@ export async function incidentDocument(
   const { end, firings, first, isCarried, responders } = incident;
   const members = new Members(incident);
   const timeline = new IncidentTimeline(incident, members);
+  const requests = requestsOf(incident);
   const { breachedAt, fired, lastConfig, reader, state } = await readEvents(
     recording,
     incident,
     members,
     timeline,
+    requests,
     reading,
   );
   const latest = members.all.map((member) => member.latest);
@@ -92,7 +94,7 @@ export async function incidentDocument(
     alerts: alertsOf(members),
     firing: latest.flatMap((firing) => (firing.end === null ? firing.fingerprint : [])),
     people: peopleOf(pages, timeline),
-    responders: respondersOf(responders, timeline),
+    responders: requests.map((request) => responderOf(request, timeline)),
     notes: distinctNotes([...firings, ...responders])
       .slice(-NOTES_MAX)
       .map(noteJson),
@@ -124,20 +126,23 @@ interface Read {
   lastConfig?: Config | undefined;
 }
 
-/** Passes the events of the incident's time to the timeline. */
+/** Passes the events of the incident's time to its timeline, and to the timelines of its requests for help. */
 async function readEvents(
   recording: Recording,
   { end, first }: Incident,
   members: Members,
   timeline: IncidentTimeline,
+  requests: readonly Request[],
   reading: Reading,
 ): Promise<Read> {
   const { clock } = recording;
+  const ends = [end, ...requests.map(({ page }) => page.end)];
+  const lastAt = Math.max(...ends.map((each) => each?.at ?? Infinity));
   const reader = new HistoryReader(recording, {
     ...reading,
     range: {
       from: clock.pointAt(first.seenAt - LEAD_MS),
-      to: end && clock.pointAt(end.at + AFTERMATH_MS),
+      to: lastAt === Infinity ? null : clock.pointAt(lastAt + AFTERMATH_MS),
     },
     alertFilter: null,
     sections: TIMELINE_SECTIONS,
@@ -159,6 +164,7 @@ async function readEvents(
     if (event.at <= (end?.at ?? Infinity)) read.lastConfig = state?.config?.command.config;
     const annex = reader.annexOf(event);
     timeline.take(event, annex, state);
+    for (const request of requests) request.timeline.take(event, annex, state);
     if (event.what !== 'firing' || event.at !== first.seenAt) return;
     if (event.fingerprint !== first.fingerprints[0]) return;
     read.fired = event;

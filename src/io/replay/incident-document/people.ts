@@ -5,10 +5,12 @@ import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
 import { labelValue } from '#commands/labels.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
 import { textsOf, type Firing } from '../incidents/firing.ts';
+import type { Incident } from '../incidents/incident.ts';
+import { Members } from '../incidents/members.ts';
 import { answerJson } from '../incidents/rows.ts';
 import type { SentPage } from '../incidents/sent-pages.ts';
 import { interruptionsOf } from '../review/interruptions.ts';
-import type { IncidentTimeline } from './timeline.ts';
+import { IncidentTimeline } from './timeline.ts';
 
 /** The most people and responders in a document. It keeps the first of each. */
 const LISTED = { people: 100, responders: 20 } as const;
@@ -65,37 +67,55 @@ function deliveryTimesOf(pages: readonly SentPage[]): readonly number[] {
   return pages.flatMap(({ deliveredAt }) => deliveredAt ?? []).sort((a, b) => a - b);
 }
 
-/** Lists the pages by hand that have added a responder, and adds their lines to the timeline. */
-export function respondersOf(
-  pages: readonly Firing[],
-  { lines }: IncidentTimeline,
-): IncidentDocument['responders'] {
-  return pages.slice(0, LISTED.responders).map((page) => {
-    const { acknowledged, end, fingerprint, labels, startedAt } = page;
-    const texts = textsOf(page);
-    const to = labelValue(labels, 'to');
-    const askedBy = pageAuthor(texts) ?? 'somebody';
-    const tell = (at: number, sentence: string): unknown =>
-      lines.add(
-        { at, what: 'responder' },
-        { kind: fingerprint + sentence, merging: 'burst', text: () => sentence },
-      );
-    tell(startedAt, `${askedBy} asked ${to} for help`);
-    if (acknowledged !== null)
-      tell(acknowledged.at, `${acknowledged.by} answered the request for help`);
-    return {
-      fingerprint,
-      to,
-      askedBy,
-      askedAt: timeText(startedAt),
-      summary: texts.summary,
-      paged: [
-        ...new Set(
-          page.pages.flatMap(({ person, result }) => (result === 'delivered' ? person : [])),
-        ),
-      ],
-      acknowledged: answerJson(acknowledged),
-      endedAt: timeOrNull(end?.at ?? 0),
-    };
+/** A page by hand that has added a responder, with a timeline of its own. So its pages and answers change no figure of the incident. */
+export interface Request {
+  readonly page: Firing;
+  readonly timeline: IncidentTimeline;
+}
+
+/** Returns the requests for help of an incident. Pass the events of the incident's time to their timelines. */
+export function requestsOf(incident: Incident): readonly Request[] {
+  return incident.responders.slice(0, LISTED.responders).map((page) => {
+    const alone = { ...incident, first: page, firings: [page], end: page.end };
+    return { page, timeline: new IncidentTimeline(alone, new Members(alone)) };
   });
+}
+
+/** Describes a request for help, and adds its lines to the timeline of its incident. */
+export function responderOf(
+  { page, timeline }: Request,
+  { lines }: IncidentTimeline,
+): IncidentDocument['responders'][number] {
+  const { acknowledged, end, fingerprint, labels, startedAt } = page;
+  const texts = textsOf(page);
+  const to = labelValue(labels, 'to');
+  const askedBy = pageAuthor(texts) ?? 'somebody';
+  const tell = (at: number, sentence: string, isTrouble = false): unknown =>
+    lines.add(
+      { at, what: 'responder' },
+      {
+        kind: `${fingerprint} ${at} ${sentence}`,
+        merging: 'burst',
+        isTrouble,
+        text: () => sentence,
+      },
+    );
+  tell(startedAt, `${askedBy} asked ${to} for help`);
+  for (const { at, isTrouble, text, what } of timeline.lines.worded())
+    if (['paged', 'notified', 'failed'].includes(what))
+      tell(Date.parse(at), `for the request for help, ${text}`, isTrouble);
+  if (acknowledged !== null)
+    tell(acknowledged.at, `${acknowledged.by} answered the request for help`);
+  const people = peopleOf(page.pages, timeline);
+  return {
+    fingerprint,
+    to,
+    askedBy,
+    askedAt: timeText(startedAt),
+    summary: texts.summary,
+    paged: people.flatMap(({ pagedAt, person }) => (pagedAt === null ? [] : person)),
+    people,
+    acknowledged: answerJson(acknowledged),
+    endedAt: timeOrNull(end?.at ?? 0),
+  };
 }

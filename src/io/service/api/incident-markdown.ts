@@ -166,7 +166,9 @@ function summaryBlocks(
   const often = firingCount > alertCount ? ` ${counted(firingCount, 'time')}` : '';
   const began = `${capitalized(alertCount === 1 ? 'the alert' : counted(alertCount, 'alert'))} fired${often}`;
   const when = `${often || alertCount > 1 ? ', first' : ''} on ${times.withDate(startedAt)}`;
-  const failed = incident.people.filter(({ failedAt }) => failedAt !== null);
+  const failed = [incident, ...incident.responders]
+    .flatMap(({ people }) => people)
+    .filter(({ failedAt }) => failedAt !== null);
   const said = [...new Set([summary, description])].filter(Boolean).join(' — ');
   const links = [
     ...(url
@@ -237,28 +239,13 @@ function peopleBlocks(
   { isCarried, people, responders, timeline, unknown }: IncidentDocument,
   times: Times,
 ): readonly Block[] {
-  const answered = ({ at, kind, pagedAt }: Person['answers'][number]): string =>
-    `${kind} at ${times.of(at)}${pagedAt === null ? '' : `, ${spanText(pagedAt, at)} after the page`}`;
   const rows = [
-    ...people.map((each) => {
-      const { answers, channels, pagedAt, pages, person, wasWoken } = each;
-      const { unconfirmedAt, unconfirmedPages } = each;
-      const paged = [
-        failureText(each, times),
-        pagedAt && times.of(pagedAt) + (channels.length > 0 ? ` by ${channels.join(', ')}` : ''),
-        pages > 1 && `${counted(pages, 'page')} in all`,
-        unconfirmedAt &&
-          `${counted(unconfirmedPages, 'unconfirmed page')} ${unconfirmedPages > 1 ? 'from' : 'at'} ${times.of(unconfirmedAt)}`,
-        wasWoken && 'woken during their night',
-      ];
-      const answer = answers.map(answered).join('; ') || 'none';
-      return [person, paged.filter(Boolean).join('; ') || 'no', answer];
+    ...people.map((each) => personRow(each, times, '')),
+    ...responders.flatMap(({ askedAt, askedBy, people: asked, to }) => {
+      const why = ` (${askedBy} asked ${to} for help at ${times.of(askedAt)})`;
+      if (asked.length === 0) return [[to, `no${why}`, 'none']];
+      return asked.map((each) => personRow(each, times, why));
     }),
-    ...responders.map(({ acknowledged, askedAt, askedBy, paged, to }) => [
-      paged.length === 0 || paged.join() === to ? to : `${paged.join(', ')} (${to})`,
-      `${times.of(askedAt)}, asked for help by ${askedBy}${paged.length === 0 ? '; no delivery is confirmed' : ''}`,
-      acknowledged ? answered({ ...acknowledged, kind: 'acknowledged', pagedAt: askedAt }) : 'none',
-    ]),
   ];
   // The rows of one person stand together, and only the first of them has the name.
   const byPerson = [...new Set(rows.map(([name]) => name))].flatMap((name) =>
@@ -278,6 +265,24 @@ function peopleBlocks(
       ? 'No policy paged anybody. The timeline says who was notified.'
       : 'Nobody was paged.',
   ]);
+}
+
+/** `why` follows the words about the person's pages. */
+function personRow(each: Person, times: Times, why: string): readonly string[] {
+  const { answers, channels, pagedAt, pages, person, wasWoken } = each;
+  const { unconfirmedAt, unconfirmedPages } = each;
+  const answered = ({ at, kind, pagedAt: from }: Person['answers'][number]): string =>
+    `${kind} at ${times.of(at)}${from === null ? '' : `, ${spanText(from, at)} after the page`}`;
+  const paged = [
+    failureText(each, times),
+    pagedAt && times.of(pagedAt) + (channels.length > 0 ? ` by ${channels.join(', ')}` : ''),
+    pages > 1 && `${counted(pages, 'page')} in all`,
+    unconfirmedAt &&
+      `${counted(unconfirmedPages, 'unconfirmed page')} ${unconfirmedPages > 1 ? 'from' : 'at'} ${times.of(unconfirmedAt)}`,
+    wasWoken && 'woken during their night',
+  ];
+  const answer = answers.map(answered).join('; ') || 'none';
+  return [person, (paged.filter(Boolean).join('; ') || 'no') + why, answer];
 }
 
 /** Returns the stages in the order of time, each with the time since the stage before it. */

@@ -59,6 +59,9 @@ const responderSchema = z.object({
   askedAt: time,
   summary: z.string(),
   paged: stringList.describe('The people to whom the page was delivered.'),
+  people: z
+    .array(personSchema)
+    .describe('Whom this request has paged or could not reach, and who has answered it.'),
   acknowledged,
   endedAt: optionalTime,
 });

@@ -143,7 +143,7 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     await page.getByLabel('Request').fill('Check the broker');
     await page.getByLabel('Whom').selectOption('gita');
     await button('Page now').click();
-    await textOf(section('People')).toMatch(/gita no answer Asked by ana/);
+    await textOf(section('People')).toMatch(/gita no answer .*Paged at .* Asked by ana/);
     await standing().toContain('No answer yet from gita');
     expect(await get('pages')).toMatchObject({
       pages: [{ summary: 'QueueFull on web-1: Check the broker' }],

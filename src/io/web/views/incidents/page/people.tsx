@@ -8,7 +8,6 @@ import { acknowledge } from '../../../components/notifications/acknowledge.ts';
 import { closePage } from '../../../components/notifications/escalate.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
-import { namesText } from '../../../core/names.ts';
 import { spanText } from '../../../core/time.ts';
 import { isUnacked } from '../../alerts/list/rows.ts';
 import { mayAct } from './buttons.tsx';
@@ -60,19 +59,23 @@ export function People({ incident, live }: PeopleProps) {
 }
 
 /** Counts from the person's own page, whereas the head of the page counts from the start of the incident. */
-function answerText(pagedAt: string | null, at: string, kind = 'acknowledged'): string {
+function answerText(pagedAt: string | null, at: string, kind: string): string {
   if (pagedAt === null) return kind;
   return `${kind} ${spanText(shownMsBetween(pagedAt, at))} after the page`;
 }
 
 type Start = Pick<IncidentDocument, 'startedAt'>;
 
-function Person(props: IncidentDocument['people'][number] & Start) {
+type Involved = IncidentDocument['people'][number];
+
+/** `isNamed` is for a person who stands under another name, such as the policy that was asked for help. */
+function Person(props: Involved & Start & { readonly isNamed?: boolean }) {
   const { answers, channels, pagedAt, pages, startedAt, wasWoken } = props;
   const { failedAt, unconfirmedAt, unconfirmedPages } = props;
   return (
     <div>
       <p>
+        {props.isNamed && <bdi>{props.person}</bdi>}
         {failedAt !== null && (
           <Mark tone={pagedAt === null ? 'bad' : 'warn'} icon="warning">
             {pagedAt === null ? 'could not be reached' : 'could not be reached at first'}
@@ -119,27 +122,36 @@ function Person(props: IncidentDocument['people'][number] & Start) {
 type ResponderProps = IncidentDocument['responders'][number] & Start & { readonly live: LiveState };
 
 function Responder(props: ResponderProps) {
-  const { askedAt, askedBy, endedAt, fingerprint, live, paged, startedAt, to } = props;
+  const { askedAt, askedBy, endedAt, fingerprint, live, people, startedAt, to } = props;
   const row = live.responders.find(({ alert }) => alert.fingerprint === fingerprint);
   // The state knows an answer sooner than the history.
   const acknowledged = props.acknowledged ?? (row?.ack && { at: row.ack.at, by: row.ack.author });
-  const others = paged.filter((name) => name !== to);
+  const withAnswer = (each: Involved): Involved => {
+    if (each.person !== acknowledged?.by || each.answers.length > 0) return each;
+    return {
+      ...each,
+      answers: [{ kind: 'acknowledged', at: acknowledged.at, pagedAt: each.pagedAt }],
+    };
+  };
   return (
     <div>
-      <p>
-        {acknowledged ? (
-          <Mark tone="good" icon="check">
-            {`${acknowledged.by === to ? '' : `${acknowledged.by} `}${answerText(askedAt, acknowledged.at)}`}
+      {people.length === 0 && (
+        <p>
+          <Mark tone={acknowledged ? 'good' : 'calm'} icon={acknowledged ? 'check' : 'question'}>
+            {acknowledged ? `${acknowledged.by} acknowledged` : 'no answer'}
           </Mark>
-        ) : (
-          <Mark tone={endedAt === null ? 'warn' : 'calm'} icon="question">
-            no answer
-          </Mark>
-        )}
-      </p>
+        </p>
+      )}
+      {people.map((each) => (
+        <Person
+          key={each.person}
+          {...withAnswer(each)}
+          startedAt={startedAt}
+          isNamed={each.person !== to}
+        />
+      ))}
       <p class="soft">
         Asked by <bdi>{askedBy}</bdi> at <Time at={askedAt} as="second" day={startedAt} />
-        {others.length > 0 && <bdi>, which paged {namesText(others)}</bdi>}
         {endedAt !== null && (
           <>
             . The page ended at <Time at={endedAt} as="second" day={startedAt} />
