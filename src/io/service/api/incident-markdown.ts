@@ -8,11 +8,14 @@ import { escapedLines } from '#base/lib/text/characters.ts';
 import { countedWithCommas as counted } from '#base/lib/text/counted.ts';
 import { codeBlock, escapeMarkdown, quoteLines, tableLines } from '#base/lib/text/markdown.ts';
 import { DAY_MS, durationText, HOUR_MS } from '#base/lib/time/durations.ts';
+import type { Outage } from './common-schemas.ts';
 import type { IncidentDocument } from './incident.ts';
 import { answerDelayText, shownMsBetween } from './shown-span.ts';
 
 /** The most alerts that the text names. It counts the others. */
 const NAMED_ALERTS_MAX = 5;
+/** Several outages that are shorter than this share one sentence. */
+const SHORT_OUTAGE_MS = 10_000;
 /** Matches a time within a sentence of the document. */
 const UTC_TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z/g;
 
@@ -103,10 +106,10 @@ export function postmortemOf(incident: IncidentDocument, options: PostmortemOpti
     {
       id: 'notes',
       title: 'Notes',
-      blocks: table(
-        ['Time', 'Who', 'Note'],
-        notes.map(({ at, author, text }) => [times.of(at), author, text]),
-      ),
+      blocks: notes.flatMap(({ at, author, text }): Block[] => [
+        { kind: 'text', text: `At ${times.of(at)}, ${author} wrote:` },
+        { kind: 'notes', text },
+      ]),
     },
     {
       id: 'timeline',
@@ -184,9 +187,21 @@ function summaryBlocks(
       incident.isCarried &&
         'The history lacks the start of this incident, so earlier alerts, pages and notes may be missing.',
       ...unknown.map((part) => `Unknown: ${times.within(part)}.`),
-      ...outages.map(({ text }) => `${times.within(text)}.`),
+      ...outageSentences(outages, times),
     ]),
     ...(links.length === 0 ? [] : [{ kind: 'links', links } as const]),
+  ];
+}
+
+function outageSentences(outages: readonly Outage[], times: Times): readonly string[] {
+  const msOf = ({ from, to }: Outage): number => Date.parse(to) - Date.parse(from);
+  const sentenceOf = ({ text }: Outage): string => `${times.within(text)}.`;
+  const short = outages.filter((each) => each.kind === 'no leader' && msOf(each) < SHORT_OUTAGE_MS);
+  if (short.length < 2) return outages.map(sentenceOf);
+  const seconds = Math.round(short.reduce((sum, each) => sum + msOf(each), 0) / 1_000);
+  return [
+    ...outages.filter((each) => !short.includes(each)).map(sentenceOf),
+    `Tocsin recorded nothing during ${short.length} short outages, of ${durationText(seconds * 1_000)} in all.`,
   ];
 }
 

@@ -358,7 +358,7 @@ it('keeps labels and notes as text in Markdown', async () => {
     '```',
   ]);
   expect(markdown).not.toMatch(/(?<!\\)(<img|\[a\]|`b|\*c)|[^\P{Cc}\n]|\u202e/u);
-  expect(lines.find((line) => line.includes('eve'))?.match(/(?<!\\)\|/g)).toHaveLength(4);
+  expect(lines).toContain('At 00:02:00, \\# eve\\| wrote:');
   expect(markdown).toContain(`--url 'https://t.example/a%27b>'`);
   expect(markdown).toContain(
     `(<https://t.example/a'b%3E/#/incidents/${idOf(labels, START + MINUTE)}>)`,
@@ -427,4 +427,26 @@ it('shows the time of the failed attempts as a stage if a retry succeeds', async
     /Paging failed: ana could not be reached from 00:01:00 to 00:0\d:\d\d\./,
   );
   expect(markdown).toMatch(/ana began to fail \| 0s \|\n.* The first page got through \| [1-9]/);
+});
+
+it('keeps the lines of a note', async () => {
+  const scenario = company().at('1:00').push(down('h1')).at('2:00');
+
+  const incident = await documentOf(note(scenario, [down('h1')], 'Steps:\r\n1. Drain\n2. Restart'));
+
+  expect(incidentMarkdown(incident, UTC)).toMatch(
+    /ana wrote:\n\n> Steps: {2,}\n> 1\. Drain {2}\n> 2\. Restart {2}\n/,
+  );
+});
+
+it('tells all short outages in one sentence', async () => {
+  const scenario = company().at('1:00').push(down('h1'));
+  for (const span of ['2s', '3s', '2m', '2s']) scenario.wait('1m').dies().wait(span).leads('n2');
+
+  const markdown = incidentMarkdown(await documentOf(scenario.wait('1m')), UTC);
+
+  expect(markdown.match(/^Tocsin recorded nothing.*/gm)).toEqual([
+    expect.stringContaining('(2m)'),
+    'Tocsin recorded nothing during 3 short outages, of 7s in all.',
+  ]);
 });
