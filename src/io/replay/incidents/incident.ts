@@ -8,7 +8,7 @@ export interface Incident {
   readonly home: Home;
   /** The firing that began the incident. Of several at the same instant, it is the firing with the lowest fingerprint. */
   first: Firing;
-  /** Whether the incident began before what was read. `first` is then only the earliest firing that is known. */
+  /** Whether the incident began before what was read. `first` is then only the earliest firing that is known, and may not be among `firings`. */
   readonly isCarried: boolean;
   /** The firings in the order in which they joined. */
   readonly firings: Firing[];

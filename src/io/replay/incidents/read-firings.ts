@@ -44,6 +44,8 @@ export interface FiringsQuestion
   readonly onEvent?: (event: TimelineEvent, reader: HistoryReader) => void;
   /** With `onIncident`: a time from which to read, if the incidents may have begun before the day before the range. */
   readonly readsFrom?: number;
+  /** The time at which to stop reading after the range. A firing that lasts longer stays open. */
+  readonly readsUntil?: number;
 }
 
 /**
@@ -147,7 +149,7 @@ export async function readFirings(
   // A range without any entry has no start, but alerts may fire throughout it.
   if (reader.cursor.first === null && reader.state !== null)
     follower.begin(reader.state, reader.endsAt);
-  const rest = rangeAfter(reader, range);
+  const rest = rangeAfter(reader, question);
   if (rest !== null) {
     follower.endRange(reader.endsAt);
     const start = { startTables: ['alerts'], isContinued: !follower.needsState } as const;
@@ -195,8 +197,11 @@ function amend(firing: Firing, { amendments, beginsAt }: HistoryReader): void {
 }
 
 /** Returns the history after a range, or null if the range reaches the end of the history. */
-function rangeAfter({ recording }: HistoryReader, { to }: Range): Range | null {
+function rangeAfter(
+  { recording }: HistoryReader,
+  { range: { to }, readsUntil }: FiringsQuestion,
+): Range | null {
   if (to === null || (to.kind === 'index' && to.index >= recording.lastIndex)) return null;
   const from = to.kind === 'time' ? { ...to, at: to.at + 1 } : { ...to, index: to.index + 1 };
-  return { from, to: null };
+  return { from, to: readsUntil === undefined ? null : recording.clock.pointAt(readsUntil) };
 }

@@ -18,10 +18,17 @@ import { unknownText } from '../timeline/unknown-events.ts';
 import { answerToIncident, withResponders } from './combined.ts';
 import { answerOf, durationMsOf, endingOf, textsOf, type Firing } from './firing.ts';
 import type { Incident } from './incident.ts';
+import { findStart } from './lookup.ts';
 import { readIncidents } from './read-incidents.ts';
 import { incidentRow } from './rows.ts';
 import { NEWEST_RULES, withoutQuotes, type SearchTerms } from './search-terms.ts';
 import type { SentPage } from './sent-pages.ts';
+
+/**
+ * The most listed incidents from before the range whose start is looked up, because each may cost the reading of three days.
+ * Further incidents show the start that the sender of their alert gave.
+ */
+const STARTS_MAX = 50;
 
 /** An incident, with its start, its first answer and its end. */
 interface Match extends Pick<
@@ -68,7 +75,11 @@ export async function searchIncidents(
       if (hasWantedCourse(course, terms)) matches.add(course);
     },
   });
-  const rows = matches.newest().map(({ incident }) => incidentRow(incident));
+  const listed = matches.newest().map(({ incident }) => incident);
+  const { isQuick, journal, onProgress } = question;
+  for (const incident of listed.filter(({ isCarried }) => isCarried).slice(0, STARTS_MAX))
+    await findStart(recording, incident, { isQuick, journal, onProgress });
+  const rows = listed.sort((a, b) => b.first.startedAt - a.first.startedAt).map(incidentRow);
   return { found: matches.found(rows, reader), reader };
 }
 

@@ -177,3 +177,60 @@ it("finds an incident by its responder, also through the review's links", async 
   }
   expect((await search(recording, 'person=ben&hour=0')).count).toBe(0);
 });
+
+const HOUR = 3_600_000;
+
+it.for([
+  ['a start of three weeks ago', (life: Scenario) => pushWith(life, life.now - 21 * 24 * HOUR)],
+  ['a start in the future', (life: Scenario) => pushWith(life, life.now + HOUR)],
+  [
+    'an earlier alert that has ended',
+    (life: Scenario) => end(life.push(down('h0')).wait('10m').push(down('h1')), down('h0')),
+  ],
+  [
+    'an alert that flaps',
+    (life: Scenario) => {
+      for (let i = 0; i < 17; i++) end(life.push(down('h1')).wait('4h'), down('h1')).wait('9m');
+      return life.push(down('h1'));
+    },
+  ],
+] as const)('gives an incident with %s the same times for any range', async ([, begin]) => {
+  const life = scenarioWith(COMPANY.replace('interval: 3m', 'interval: 1d').replace('30m', '9d'));
+  const startedAt = life.at('10:00:00').now;
+  acknowledge(begin(life).wait('1m'), down('h1'), 'ana').at('82:00:00');
+  const folder = await temporaryFolder();
+  await writeJournal(folder, end(life, down('h1')).log);
+  const recording = recordingOf(life.log, [folder]);
+
+  const lastHour = await search(recording, '', {
+    from: { kind: 'time', at: life.now - HOUR },
+    to: null,
+  });
+
+  const [whole] = (await search(recording, '')).incidents;
+  const { address, endedAt, timedFrom } = whole!;
+  const times = { address, endedAt, timedFrom, startedAt: new Date(startedAt).toISOString() };
+  expect(whole).toMatchObject(times);
+  expect(lastHour.incidents).toMatchObject([{ ...times, isCarried: true }]);
+});
+
+function pushWith(life: Scenario, startsAt: number): Scenario {
+  const labels = ['alertname', 'Down', 'host', 'h1'];
+  const alert = { labels, annotations: [], startsAt, endsAt: 0, generatorUrl: '' };
+  return life.append({ kind: 'alerts', source: 'test', alerts: [alert] });
+}
+
+it("gives an alert that still fires the same start for any range, whatever its sender's start", async () => {
+  const life = scenarioWith(COMPANY.replace('interval: 3m', 'interval: 1d').replace('30m', '9d'));
+  pushWith(life.at('10:00:00'), life.now - 21 * 24 * HOUR).at('82:00:00');
+  const folder = await temporaryFolder();
+  await writeJournal(folder, life.push({ alertname: 'Last' }).log);
+
+  for (const at of [START, START + 80 * HOUR]) {
+    const found = await search(recordingOf(life.log, [folder]), 'text=down', {
+      from: { kind: 'time', at },
+      to: null,
+    });
+    expect(found.incidents).toMatchObject([{ startedAt: '2026-01-05T10:00:00.000Z' }]);
+  }
+});

@@ -64,9 +64,7 @@ it('lists an incident that began days before the range with an address, but with
   expect(table.text).toContain('…');
   const [, from = ''] = /\(hint: --from (\S+)\)/.exec(table.talk) ?? [];
   expect((await ask(incidentsCommand, flags[0]!, '--from', from)).text).not.toContain('…');
-  expect(incidents[0].address).toMatch(
-    new RegExp(`^2026010[78]-\\d{4}-${fingerprintOf(warning)}$`),
-  );
+  expect(incidents[0].address).toBe(`20260105-0000-${fingerprintOf(warning)}`);
 });
 
 it('takes an expiry neither as resolved nor as healed', async () => {
