@@ -23,8 +23,9 @@ import { incidentTitle } from '../incidents/title.ts';
 import { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
 import { AlertNames } from '../report/alert-names.ts';
-import type { EventOf } from '../timeline/timeline-event.ts';
+import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { unknownText } from '../timeline/unknown-events.ts';
+import { isChange, tellChanges } from './changes.ts';
 import { LonePageLines } from './lone-pages.ts';
 import { firstDeliveryOf, peopleOf, requestsOf, responderOf, type Request } from './people.ts';
 import { IncidentTimeline, TIMELINE_SECTIONS } from './timeline.ts';
@@ -33,7 +34,7 @@ import { IncidentTimeline, TIMELINE_SECTIONS } from './timeline.ts';
 const ALERTS_MAX = 200;
 /** The most notes in a document. It keeps the newest notes. */
 const NOTES_MAX = 100;
-/** The reading begins this long before the incident, to learn the names of alerts that inhibit it, and to find outages during its breach. */
+/** The reading begins this long before the incident, to find the changes before it, the alerts that inhibit it, and outages during its breach. */
 const LEAD_MS = HOUR_MS;
 /** The range of the full report begins this long before the incident, and ends this long after it. */
 const REPORT_MARGIN_MS = 10 * MINUTE_MS;
@@ -150,6 +151,7 @@ async function readEvents(
     needsOnlyIncidents: true,
   });
   const read: Read = { reader };
+  const changes: TimelineEvent[] = [];
   let state: AlertingState | null = null;
   const lone = new LonePageLines(members, {
     from: first.seenAt - LEAD_MS,
@@ -158,7 +160,9 @@ async function readEvents(
   await reader.read((event) => {
     lone.take(event);
     if (event.what === 'firing') timeline.rememberAlert(event);
+    if (event.at < first.seenAt && isChange(event)) changes.push(event);
     if (event.at < first.seenAt) return;
+    if (changes.length > 0) tellChanges(changes.splice(0), timeline.lines);
     state = reader.state ?? state;
     read.state ??= state;
     if (event.at <= (end?.at ?? Infinity)) read.lastConfig = state?.config?.command.config;

@@ -2,10 +2,11 @@
 
 import { expect, it } from 'vitest';
 import { labelsFrom } from '../../../../src/commands/labels.ts';
+import { reportCommand } from '../../../../src/io/cli/history/report.ts';
 import { incidentMarkdown } from '../../../../src/io/service/api/incident-markdown.ts';
 import { ack, end, fingerprintOf, MINUTE, START } from '../../../projections/on-call/scenario.ts';
 import type { Scenario } from '../../../support/scenario.ts';
-import { configOf, scenarioWith } from '../incident.ts';
+import { ask, configOf, recorded, scenarioWith } from '../incident.ts';
 import { acknowledge, COMPANY, company, down } from '../incidents/company.ts';
 import { documentOf, idOf, linesOf, oneAlert } from './opening.ts';
 
@@ -181,6 +182,7 @@ it('has lines for holds, expired acknowledgements, reassignments, silences and r
 
   expect(linesOf(await documentOf(scenario.wait('4m')))).toMatchInlineSnapshot(`
     [
+      "00:30 before the incident, alice silenced host="h3", until 2026-01-05T09:00:00.000Z",
       "01:00 Down on h1 fired",
       "01:00 ana was paged by webhook and webhook 2",
       "02:00 ana acknowledged Down on h1",
@@ -449,4 +451,40 @@ it('tells all short outages in one sentence', async () => {
     expect.stringContaining('(2m)'),
     'Tocsin recorded nothing during 3 short outages, of 7s in all.',
   ]);
+});
+
+it('lists the reloads and silences of the hour before, such as the mark of a deploy', async () => {
+  const deploy = (comment: string) => {
+    const matchers = [{ name: 'deploy', op: '=', value: 'shop' }] as const;
+    const times = { startsAt: scenario.now, endsAt: scenario.now + MINUTE };
+    const about = { matchers, createdBy: 'ci', comment, annotations: [] };
+    scenario.append({ kind: 'silence', id: '', freshId: `s-${scenario.now}`, ...times, ...about });
+  };
+  const scenario = company().at('10:00');
+  deploy('shop 1.41');
+  scenario
+    .at('30:00')
+    .config(configOf(COMPANY.replace('wait: 30m', 'wait: 40m')))
+    .at('1:19:30');
+  deploy('shop 1.42');
+  const firedAt = scenario.at('1:20:00').push(down('h1')).now;
+
+  const { text } = await ask(
+    reportCommand,
+    await recorded(scenario.wait('5m')),
+    idOf(down('h1'), firedAt),
+  );
+
+  expect(/## Timeline[^#]*/.exec(text)?.[0]).toMatchInlineSnapshot(`
+    "## Timeline
+
+    | Time | Event |
+    |---|---|
+    | 00:30:00 | before the incident, the configuration was reloaded: escalation ops: step 2 now waits 40m instead of 30m |
+    | 01:19:30 | before the incident, ci silenced deploy="shop", until 01:20:30: shop 1.42 |
+    | 01:20:00 | the alert fired |
+    | 01:20:00 | ana was paged by webhook and webhook 2 |
+
+    "
+  `);
 });

@@ -168,6 +168,25 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     await textOf(section('People')).toContain('The page ended at');
   });
 
+  it('shows the deploy before the incident, and whom a request to a policy has paged', async () => {
+    const labels = alertOf('ShopDown', 1);
+    await post('api/v2/silences', {
+      matchers: [{ name: 'deploy', value: 'shop', isRegex: false }],
+      startsAt: new Date().toISOString(),
+      endsAt: new Date(Date.now() + 60_000).toISOString(),
+      createdBy: 'ci',
+      comment: 'shop 1.42',
+    });
+    await push([labels]);
+    const incident = addressOf(labels);
+    await post('tocsin/v1/pages', { to: 'ops', summary: 'ShopDown', author: 'ben', incident });
+
+    await open(`incidents/${incident}`);
+
+    await textOf(section('Timeline')).toMatch(/before the incident, ci silenced .*shop 1\.42/);
+    await textOf(section('People')).toMatch(/ops ana no answer .*Paged at .* Asked by ben/);
+  });
+
   it('names a person once who was both paged and asked to help', async () => {
     const labels = alertOf('Twice', 1);
     await push([labels]);
