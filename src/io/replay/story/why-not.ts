@@ -11,6 +11,7 @@ import type { Suppressions } from '#decisions/suppressors/suppressions.ts';
 import type { Story } from '#service/api/stories.ts';
 import {
   blockerText,
+  mutedBlocker,
   shortBlockerText,
   stageOf,
   type Blocker,
@@ -92,10 +93,15 @@ function blockerIn(receiver: string, lines: readonly Line[], history: AlertHisto
   const yielded = isRouted ? null : yieldedIn(history, receiver);
   if (yielded !== null) return yielded;
   if (!isRouted && unreached === null) return { kind: 'no route', receivers };
+  const isAwaited =
+    unreached?.kind === 'group wait' || (unreached?.kind === 'not reached' && unreached.awaitsStep);
+  const muted = isAwaited ? presentMuting(history) : undefined;
+  if (muted !== undefined) return muted;
   // Muting and "nobody is on call" are recorded for the group and not for each person, so search the lines of all
-  // receivers.
+  // receivers. The escalation of a group may run for its other alerts, while nobody hears of this alert.
+  const isStopped = trail.isIdle || !lines.some(({ what }) => what === 'notified');
   const held =
-    unreached !== null && trail.isIdle ? lines.findLast(stopsEscalation)?.blocker : undefined;
+    unreached !== null && isStopped ? lines.findLast(stopsEscalation)?.blocker : undefined;
   if (held !== undefined) return held;
   if (history.replacedBy !== undefined)
     return {
@@ -149,6 +155,15 @@ function presentBlocker(
   const hasPassed = 'decidesAt' in blocker && (blocker.decidesAt ?? Infinity) < end.now;
   if (hasPassed && blocker.kind === 'withheld') return { kind: 'withheld', reason: blocker.reason };
   return hasPassed ? { kind: 'group wait' } : blocker;
+}
+
+/** Returns the blocker if the alert is muted in all its groups at the end of the range. No step will then page anybody for it. */
+function presentMuting({ end, fingerprint }: AlertHistory): Blocker | undefined {
+  const alert = end && get(end.state.alerts, fingerprint);
+  if (end === null || alert?.resolved !== false) return undefined;
+  const routes = alert.groups.flatMap((key) => get(end.state.groups, key)?.route ?? []);
+  const causes = end.suppressions.inAllOf(fingerprint, alert.labels, routes).map(causeText);
+  return causes.length === 0 ? undefined : mutedBlocker(causes, end.state);
 }
 
 /** Returns the last blocker from the time when the alert was firing, or else the first blocker after it resolved. */
