@@ -225,7 +225,7 @@ describe('the story of an alert', () => {
     const scenario = breached().at('0:15').reading('servers.a.cpu', 1);
     const range = ['--from', '2026-01-05T00:00:13Z', '--to', '2026-01-05T00:00:14Z'];
     const { lines } = await explained(scenario, 'HighCpu', ...range);
-    expect(lines[0]).toContain('fired before the range, still fires');
+    expect(lines[0]).toContain('fired before the range, still fired at the end of the range');
   });
 
   test('has the newest reading in its summary, also once the alert is forgotten', async () => {
@@ -390,7 +390,7 @@ test('an alert that fires throughout a range without events has a story', async 
   const scenario = new Scenario({ config: WEB }).reading('servers.a.cpu', 99).at('2:00');
   const range = ['--from', '2026-01-05T00:01:03Z', '--to', '2026-01-05T00:01:09Z'];
   const { exit, lines } = await explained(scenario, 'HighCpu', ...range);
-  expect(lines[0]).toContain('fired before the range, still fires');
+  expect(lines[0]).toContain('fired before the range, still fired at the end of the range');
   expect(exit).toBe(0);
 });
 

@@ -8,11 +8,15 @@
 import { Command } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { counted } from '#base/lib/text/counted.ts';
+import { idInLink, INCIDENT_ID_EXAMPLE, parseIncidentAddress } from '#base/lib/text/incident-id.ts';
+import { incidentById } from '#replay/incident-document/open.ts';
+import { AFTERMATH_MS } from '#replay/incidents/members.ts';
 import { findingsOf } from '#replay/reader/findings.ts';
 import { outageNotes } from '#replay/reader/outages.ts';
 import type { Range } from '#replay/recording/point.ts';
 import type { Recording } from '#replay/recording/recording.ts';
 import { collectStories, explain } from '#replay/story/explain.ts';
+import { STORIES_MAX } from '#replay/story/stories.ts';
 import { overviewRows, storyMarkdown, storyText, noStoryLines } from '#replay/story/story-text.ts';
 import { isSelector, parseAlertQuery, type AlertQuery } from '#replay/timeline/alert-filter.ts';
 import type { Stories, Story } from '#service/api/stories.ts';
@@ -42,7 +46,7 @@ interface Flags extends RangeFlags {
 export function explainCommand(io: CommandIo): Command {
   const command: Command = new Command('explain')
     .argument('<data-dir>', 'data directory of a node, which may be running, or a backup file')
-    .argument('<alert>', `the alert to explain: ${ALERT_FORMS}`)
+    .argument('<alert>', `the id of an incident, or the alert to explain: ${ALERT_FORMS}`)
     .option('--receiver <name>', 'show only the notifications to this receiver')
     .option('--why-not <receiver>', 'explain why this receiver or person was not notified')
     .option(
@@ -61,9 +65,10 @@ export function explainCommand(io: CommandIo): Command {
     await new Output(io.stderr).lines(remarks);
     const where = { directory, written: range };
     const args = { ...flags, text, query: query.ok ? query.value : nameQuery(text), syntaxError };
+    const run = parseIncidentAddress(idInLink(text)) === null ? explainRecording : explainIncident;
     io.finish(
       await inRange(where, { ...io, acceptsBackup: true }, (recording, at) =>
-        explainRecording(recording, at, args, io),
+        run(recording, at, args, io),
       ),
     );
   });
@@ -76,7 +81,8 @@ function nameQuery(name: string): AlertQuery {
 const HELP = `${POINT_HELP}
 
 Without --from, the whole history is read. If more than three alerts match, each gets only a summary
-line; add --full to explain them all.
+line; add --full to explain them all. With the id of an incident, or the link to its page, the
+command explains the alerts of that incident, and the range is the time of that incident.
 
 For a series that raised no alert, the command says whether readings arrived, which checks matched,
 and how near the values came to each threshold. It searches about the newest 20 million readings of
@@ -92,6 +98,7 @@ Exit codes:
 Examples:
   tocsin explain HighCpu
   tocsin explain servers.web1.cpu
+  tocsin explain ${INCIDENT_ID_EXAMPLE}
   tocsin explain /var/lib/tocsin HighCpu --from -2h
   tocsin explain /var/lib/tocsin 'alertname=HighCpu,host="web-07"' --why-not db-pager`;
 
@@ -100,6 +107,40 @@ interface ExplainArgs extends Flags {
   readonly query: AlertQuery;
   /** Why `text` is no list of matchers, or null if it is valid. It is printed if no alert has `text` as its name. */
   readonly syntaxError: string | null;
+}
+
+/** Explains the alerts of the incident that `args.text` names. An end of the range that the user has given stays. */
+async function explainIncident(
+  recording: Recording,
+  { from, to }: Range,
+  args: ExplainArgs,
+  io: Terminals,
+): Promise<ExitCode> {
+  const diagnostics = new Output(io.stderr);
+  const progress = new Progress(io.stderr, recording, null);
+  const onProgress = (index: number): void => progress.at(index);
+  const incident = await incidentById(recording, idInLink(args.text), { onProgress });
+  progress.clear();
+  if ('code' in incident) {
+    const exit = incident.code === 'incident-not-recorded' ? EXIT.unknown : EXIT.refused;
+    return diagnostics.fail(exit, incident.detail);
+  }
+  const { end, first, firings } = incident;
+  const all = [...new Set(firings.flatMap(({ fingerprints }) => fingerprints))];
+  if (all.length > STORIES_MAX)
+    await diagnostics.lines([
+      `note: only the first ${STORIES_MAX} of ${all.length} alerts are explained`,
+    ]);
+  const query = {
+    kind: 'matchers',
+    matchers: [],
+    among: new Set(all.slice(0, STORIES_MAX)),
+  } as const;
+  const range = {
+    from: from ?? recording.clock.pointAt(first.seenAt),
+    to: to ?? (end && recording.clock.pointAt(end.at + AFTERMATH_MS)),
+  };
+  return explainRecording(recording, range, { ...args, query, syntaxError: null }, io);
 }
 
 async function explainRecording(
@@ -185,7 +226,11 @@ function isNamedIn({ stories }: Stories, name: string): boolean {
 const FULL_STORIES_MAX = 3;
 
 function linesOf(stories: Stories, flags: Flags, width?: number): readonly string[] {
-  const options = { zone: flags.tz ?? null, isFull: flags.full === true };
+  const options = {
+    zone: flags.tz ?? null,
+    isFull: flags.full === true,
+    hasEnd: (flags.to ?? flags.around) !== undefined,
+  };
   const all = stories.stories.map((story) => filterByReceiver(story, flags.receiver));
   if (flags.output === 'json') return [JSON.stringify({ ...stories, stories: all }, null, 2)];
   if (flags.output === 'md') return all.flatMap((story) => [...storyMarkdown(story, options), '']);

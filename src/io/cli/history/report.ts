@@ -10,6 +10,7 @@ import { EXIT, type ExitCode } from '#base/exit.ts';
 import { good } from '#base/lib/parsed.ts';
 import { escapedLine } from '#base/lib/text/characters.ts';
 import {
+  idInLink,
   INCIDENT_ID_EXAMPLE,
   INCIDENT_ID_HINT,
   parseIncidentAddress,
@@ -88,7 +89,7 @@ export function reportCommand(io: CommandIo): Command {
 
 /** Returns the id in the argument, which may be a link. Ends with a usage error if there is none, or if a flag needs a range. */
 function idIn(argument: string, flags: Flags, command: Command): string {
-  const id = /\/incidents\/([^/?#]*)/.exec(argument)?.[1] ?? argument;
+  const id = idInLink(argument);
   if (parseIncidentAddress(id) === null) {
     const ofAlert = /^[a-z]\w*$/i.test(id) ? `; for an alert, run tocsin explain ${id}` : '';
     const error = `"${oneLine(id)}" is not the id of an incident (hint: ${INCIDENT_ID_HINT}${ofAlert})`;

@@ -1,10 +1,11 @@
-/** Opens an incident by its id, or says why there is no such incident. The route and `tocsin report ID` both use it. */
+/** Opens an incident by its id, or says why there is no such incident. The route, `tocsin report` and `tocsin explain` use it. */
 
 import { INCIDENT_ID_HINT, parseIncidentAddress } from '#base/lib/text/incident-id.ts';
 import { oneLine } from '#base/lib/text/message-words.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
 import type { ProblemCode } from '#service/api/problems.ts';
+import type { Incident } from '../incidents/incident.ts';
 import { findIncident } from '../incidents/lookup.ts';
 import type { Reading } from '../incidents/read-incidents.ts';
 import { withJournal } from '../reader/plan.ts';
@@ -23,14 +24,23 @@ export async function openIncident(
   id: string,
   asked: Reading,
 ): Promise<IncidentDocument | MissingIncident> {
+  const reading = await withJournal(recording, asked);
+  const incident = await incidentById(recording, id, reading);
+  return 'code' in incident ? incident : incidentDocument(recording, incident, reading);
+}
+
+export async function incidentById(
+  recording: Recording,
+  id: string,
+  reading: Reading,
+): Promise<Incident | MissingIncident> {
   const address = parseIncidentAddress(id);
   if (address === null) {
     const detail = `"${oneLine(id)}" is not the id of an incident: ${INCIDENT_ID_HINT}`;
     return { code: 'incident-id-malformed', detail };
   }
-  const reading = await withJournal(recording, asked);
   const found = await findIncident(recording, address, reading);
-  if (found.incident !== null) return incidentDocument(recording, found.incident, reading);
+  if (found.incident !== null) return found.incident;
   const lacking = found.unknown.find(({ cause }) => cause !== 'after the log');
   if (lacking !== undefined)
     return { code: 'incident-not-recorded', detail: lackText(id, lacking) };

@@ -28,6 +28,8 @@ export interface TextOptions {
   readonly zone: string | null;
   /** Whether to show every line, however many there are. */
   readonly isFull: boolean;
+  /** Whether the range has an end. An alert that fired at that end may have resolved since. */
+  readonly hasEnd?: boolean;
 }
 
 /** Returns the lines of text for one history. */
@@ -123,7 +125,7 @@ function stateOf(story: Story): string {
   return breach.firesAt === null ? breach.state : `pending, fires at ${breach.firesAt}`;
 }
 
-function headingOf(story: Story, { zone }: TextOptions): string {
+function headingOf(story: Story, { hasEnd, zone }: TextOptions): string {
   const { breach, firedAt, firings, lastFiredAt, replacedBy, resolvedAt, state } = story;
   const time = (at: string): string => timeTextIn(Date.parse(at), zone);
   const fired =
@@ -145,8 +147,9 @@ function headingOf(story: Story, { zone }: TextOptions): string {
   const ending =
     replacedBy === undefined ? (story.unrecovered ?? 'resolved') : replacedText(story.hasRisen);
   let ended = resolvedAt === null ? '' : `, ${ending} ${time(resolvedAt)}`;
+  const firing = hasEnd ? 'still fired at the end of the range' : 'still fires';
   if (resolvedAt === null && state === 'firing')
-    ended = `, ${isEndUnknown(story) ? END_NOT_KNOWN : 'still fires'}`;
+    ended = `, ${isEndUnknown(story) ? END_NOT_KNOWN : firing}`;
   else if (resolvedAt === null && replacedBy !== undefined) ended = `, ${ending}`;
   if (story.noDataSince) ended += `, no data since ${time(story.noDataSince)}`;
   const isAgain = state === 'resolved' && breach !== null && breach.state !== 'ended';

@@ -24,6 +24,8 @@ export type AlertQuery =
       readonly matchers: readonly Matcher[];
       /** The query also selects the alerts of the series that has exactly this name. */
       readonly series?: string;
+      /** The query selects no alert whose fingerprint is not in this set. */
+      readonly among?: ReadonlySet<string>;
     };
 
 /** Lists print a fingerprint in square brackets, and an alert as `HighCpu{host="a"}`. Both may be copied. */
@@ -82,6 +84,7 @@ export function parseAlertOrSeries(text: string): Parsed<AlertQuery> {
 /** Whether a query selects the alert with these labels. `key` is the fingerprint of the alert, if it is known. */
 export function isSelectedBy(query: AlertQuery, labels: Labels, key?: string): boolean {
   if (query.kind === 'fingerprint') return query.fingerprint === (key ?? fingerprint(labels));
+  if (query.among?.has(key ?? fingerprint(labels)) === false) return false;
   return matchesAll(query.matchers, labels) || labelValue(labels, 'series') === query.series;
 }
 

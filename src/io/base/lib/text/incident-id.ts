@@ -36,3 +36,8 @@ export function parseIncidentAddress(text: string): IncidentAddress | null {
   if (fingerprint === undefined || Number.isNaN(at)) return null;
   return incidentAddress(at, fingerprint) === text ? { at, fingerprint } : null;
 }
+
+/** Returns the id at the end of the link to an incident's page. Any other text is returned as it is. */
+export function idInLink(text: string): string {
+  return /\/incidents\/([^/?#]*)/.exec(text)?.[1] ?? text;
+}
