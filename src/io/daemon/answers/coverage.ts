@@ -7,7 +7,7 @@
  */
 
 import { nameHash, type AckLink } from '#base/lib/ack-links.ts';
-import { endedBy, endingOf, type Ending } from '#base/lib/text/endings.ts';
+import { endedBy, endingOf, requestEndText, type Ending } from '#base/lib/text/endings.ts';
 import { heldNext, wouldHoldAny } from '#decisions/on-call/hold-plan.ts';
 import { canAcknowledgeInDip } from '#fold/alerting/on-call/acks.ts';
 import { suspendedAck } from '#fold/alerting/on-call/dips.ts';
@@ -43,6 +43,8 @@ export interface Coverage extends Addressee {
   readonly ending: Ending;
   /** The person who has ended that alert, if anybody has. */
   readonly endedBy?: string | undefined;
+  /** Why the notification's request for help has ended. Empty for any other notification. */
+  readonly requestEnd: string;
   /** An existing acknowledgement that would cover a resolved alert of the notification if that alert fired again. */
   readonly waitingAck: Ack | undefined;
   /** True if an alert of the notification has resolved and fired again. The link does not cover the new occurrence. */
@@ -181,6 +183,7 @@ export function* coverageOf(state: State, now: number, link: AckLink): Interrupt
     resolved: [...resolved],
     reassigned: [...reassigned],
     ...(yield* endingAmong(state, notified)),
+    requestEnd: requestEndText(state, notified[0] ?? ''),
     waitingAck,
     isPaused: inDip.some((key) => paused.has(key)),
     isReturnHeld,

@@ -41,7 +41,9 @@ const ENDING_TEXTS = {
 export function endingText({
   endedBy = 'Somebody',
   ending,
-}: Pick<Coverage, 'endedBy' | 'ending'>): string {
+  requestEnd,
+}: Pick<Coverage, 'endedBy' | 'ending' | 'requestEnd'>): string {
+  if (requestEnd !== '') return requestEnd;
   if (ending !== 'closed') return ENDING_TEXTS[ending];
   return `${namesText([endedBy])} has closed an alert of this message. The problem may remain.`;
 }

@@ -55,6 +55,15 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1h}]}]`,
     /^\[FIRING:1\] Page from ana to ben: EdgeDown on 2 hosts.*\n[^]*Note from ana: The uplink is down/,
   );
 
+  const linkPage = async () => {
+    const [link] = /\/ack\/\w+/.exec(
+      JSON.stringify(ntfy.notifications.find(({ topic }) => topic === 'ben')),
+    );
+    return (await fetch(node.url(link))).text();
+  };
+  expect(await linkPage()).toContain('The uplink is down');
+  expect(await linkPage()).not.toContain('alertname=');
+
   // A cancellation is no recovery.
   const [toCy, toDee] = await Promise.all(['cy', 'dee'].map(ask));
   await Promise.all([message('cy', 1), message('dee', 1)]);
@@ -76,5 +85,6 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1h}]}]`,
   expect(await message('ben', 2)).toMatch(
     /^\[RESOLVED\] The incident is over, and ana no longer needs your help\./,
   );
+  expect(await linkPage()).toContain('The incident is over');
   expect(await openPages()).toEqual([]);
 }, 60_000);

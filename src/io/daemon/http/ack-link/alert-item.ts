@@ -5,6 +5,7 @@ import { helpTexts, webUrl } from '#base/lib/text/alert-links.ts';
 import { isOfIntake, placeLabels } from '#base/lib/text/alert-places.ts';
 import { titleAmong } from '#base/lib/text/alert-title.ts';
 import { counted } from '#base/lib/text/counted.ts';
+import { notedAlertsOf } from '#base/lib/text/responder-summary.ts';
 import { shortened } from '#base/lib/text/truncate.ts';
 import { durationText, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { html, type Markup } from '#base/template/markup.ts';
@@ -69,7 +70,7 @@ export function alertItem(moment: Moment, item: ItemData): Markup {
     ${count > 1 ? html`<p><strong>${summary}</strong></p>` : ''}
     ${description === '' || isInSummary ? '' : html`<p class="text">${shortened(description, descriptionMax)}</p>`}
     ${source !== '' && isOfIntake(alert.labels) ? html`<p>Source: ${cut(source)}</p>` : ''}
-    <p class="dim">${cut(labels.join(', '))}</p>
+    ${alert.page === undefined ? html`<p class="dim">${cut(labels.join(', '))}</p>` : ''}
     <ol class="story">
       ${storyOf(moment, alert, item)}
     </ol>
@@ -124,7 +125,9 @@ export function notesList(moment: Moment, fingerprints: readonly string[]): Mark
   const { now, state } = moment;
   const byNote = new Map<string, { readonly note: Note; readonly alerts: Alert[] }>();
   for (const fingerprint of fingerprints) {
-    for (const note of notesOf(state, fingerprint)) {
+    const { labels = [] } = get(state.alerts, fingerprint) ?? {};
+    const noted = notedAlertsOf({ fingerprint, labels });
+    for (const note of noted.flatMap((each) => notesOf(state, each))) {
       const key = JSON.stringify([note.at, note.author, note.text]);
       const entry = byNote.get(key) ?? { note, alerts: [] };
       byNote.set(key, entry);
