@@ -5,11 +5,7 @@
 
 import { alertTitle } from '#base/lib/text/alert-title.ts';
 import { ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
-import {
-  INCIDENT_LABEL,
-  parseIncidentAddress,
-  type IncidentAddress,
-} from '#base/lib/text/incident-id.ts';
+import type { IncidentAddress } from '#base/lib/text/incident-id.ts';
 import { isTestSummary } from '#base/lib/text/test-page.ts';
 import { DAY_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { alertTexts } from '#base/template/alert-texts.ts';
@@ -89,12 +85,6 @@ export type FiringNote = Pick<EventOf<'noted'>, 'actor' | 'at' | 'author' | 'fin
 
 export function isTestPage(labels: Labels, summary: string): boolean {
   return labelValue(labels, 'alertname') === PAGE_ALERT_NAME && isTestSummary(summary);
-}
-
-/** For a page by hand that adds a responder, returns the address of the incident. Such a page is no incident itself. */
-export function respondsTo(labels: Labels): IncidentAddress | null {
-  if (labelValue(labels, 'alertname') !== PAGE_ALERT_NAME) return null;
-  return parseIncidentAddress(labelValue(labels, INCIDENT_LABEL));
 }
 
 /** Returns how a firing was first answered. */

@@ -4,6 +4,7 @@
  */
 
 import type { IncidentAddress } from '#base/lib/text/incident-id.ts';
+import { incidentOfRequest } from '#base/lib/text/responder-summary.ts';
 import { DAY_MS } from '#base/lib/time/durations.ts';
 import type { Config } from '#commands/config/config.ts';
 import { labelValue } from '#commands/labels.ts';
@@ -19,7 +20,7 @@ import { continuesFiring } from '../timeline/events/alerts.ts';
 import { joinsCatchAll } from '../timeline/events/on-call.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';
-import { fitOf, isTestPage, PAGES_MAX, respondsTo, type Firing } from './firing.ts';
+import { fitOf, isTestPage, PAGES_MAX, type Firing } from './firing.ts';
 import { Grouping, splitByMuting } from './grouping.ts';
 import { homeOf, routeOfKey } from './home.ts';
 import { FIRINGS_MAX, type Incident } from './incident.ts';
@@ -220,7 +221,7 @@ export class IncidentFollower {
       followed = this.#add({ ...alert, startedAt: at, seenAt: at, isCarried });
       // An alert that has paged stays in its incident, even if somebody silences it while it flaps.
       followed.wasUnmuted ||= isReturn && previous.wasUnmuted;
-      if (this.#grouping !== null && respondsTo(labels) === null) {
+      if (this.#grouping !== null && incidentOfRequest(labels) === null) {
         const home = homeOf(
           this.config,
           labels,
@@ -353,7 +354,7 @@ export class IncidentFollower {
     };
     const followed = { firing, urgentPolicies: [], isInRange: false, wasUnmuted: start.isCarried };
     this.#latest.set(start.fingerprint, followed);
-    const address = respondsTo(start.labels);
+    const address = incidentOfRequest(start.labels);
     if (address !== null) this.#responders.set(firing, address);
     if (this.#grouping !== null || this.#isWanted(firing)) this.#incomplete.add(followed);
     return followed;
@@ -372,7 +373,7 @@ export class IncidentFollower {
     if (this.#listeners.wantsOrigins && hasTemplates(origin))
       firing.origin = { config: this.config, labels, value: null, inputs: undefined };
     if (resolved) firing.end = { at: alert.endsAt, cause: 'recovered' };
-    if (this.#grouping !== null && respondsTo(labels) === null) {
+    if (this.#grouping !== null && incidentOfRequest(labels) === null) {
       const home = homeOf(this.config, labels, origin === null);
       followed.incident = this.#grouping.carry(firing, home);
     }
@@ -424,7 +425,7 @@ export class IncidentFollower {
     );
     firing.isUrgent &&= firing.timedFrom !== null;
     if (isInRange && this.#isWanted(firing)) this.#listeners.onFiring?.(firing);
-    if (respondsTo(firing.labels) !== null) this.#listeners.onResponder?.(firing);
+    if (incidentOfRequest(firing.labels) !== null) this.#listeners.onResponder?.(firing);
     const incident = this.#grouping?.complete(firing);
     if (incident === undefined || !this.#wanted.delete(incident)) return;
     for (const part of splitByMuting(incident)) {

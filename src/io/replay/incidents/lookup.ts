@@ -1,6 +1,7 @@
 /** Finds the incident that an address opens: its id, or any minute and fingerprint of a member. */
 
 import type { IncidentAddress } from '#base/lib/text/incident-id.ts';
+import { incidentOfRequest } from '#base/lib/text/responder-summary.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { get } from '#state/store/table.ts';
 import { withJournal } from '../reader/plan.ts';
@@ -9,7 +10,7 @@ import { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Unknown } from '../recording/unknown.ts';
 import { AlertFilter } from '../timeline/alert-filter.ts';
-import { fitOf, respondsTo, type Firing } from './firing.ts';
+import { fitOf, type Firing } from './firing.ts';
 import { leadInOf, UNCERTAIN_MS } from './grouping.ts';
 import type { Incident } from './incident.ts';
 import { readFirings, type FiringsQuestion } from './read-firings.ts';
@@ -147,6 +148,6 @@ async function findFrom(
   return {
     incident: null,
     unknown: reader.unknown,
-    ...(page && { named: respondsTo(page.labels) }),
+    ...(page && { named: incidentOfRequest(page.labels) }),
   };
 }

@@ -4,6 +4,7 @@
  * where that is needed.
  */
 
+import { incidentOfRequest } from '#base/lib/text/responder-summary.ts';
 import { DAY_MS } from '#base/lib/time/durations.ts';
 import { labelValue, type Labels } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
@@ -15,7 +16,6 @@ import type { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Period } from '../shifts/served-shifts.ts';
 import { AlertFilter, isSelectedBy, type AlertQuery } from '../timeline/alert-filter.ts';
-import { respondsTo } from './firing.ts';
 import type { Incident } from './incident.ts';
 import { readFirings } from './read-firings.ts';
 
@@ -39,7 +39,7 @@ class WithResponders extends AlertFilter {
   }
 
   override matches(key: string | undefined, labels: Labels): boolean {
-    return super.matches(key, labels) || respondsTo(labels) !== null;
+    return super.matches(key, labels) || incidentOfRequest(labels) !== null;
   }
 }
 

@@ -1,15 +1,9 @@
 /** Reads the incidents, pages and flaps of both periods of a review in one pass, and gives them their latest names and teams. */
 
+import { incidentOfRequest } from '#base/lib/text/responder-summary.ts';
 import { labelValue } from '#commands/labels.ts';
 import type { AlertingState } from '#state/state.ts';
-import {
-  answerOf,
-  durationMsOf,
-  endingOf,
-  isTestPage,
-  respondsTo,
-  type Firing,
-} from '../incidents/firing.ts';
+import { answerOf, durationMsOf, endingOf, isTestPage, type Firing } from '../incidents/firing.ts';
 import type { Incident } from '../incidents/incident.ts';
 import { readFirings } from '../incidents/read-firings.ts';
 import type { SentPage } from '../incidents/sent-pages.ts';
@@ -68,7 +62,7 @@ export async function readFacts(
       if (!page.alerts.some(({ labels, summary }) => isTestPage(labels, summary))) sent.push(page);
     },
     onFiring(firing) {
-      if (respondsTo(firing.labels) === null) countFor(firing, firing.pages);
+      if (incidentOfRequest(firing.labels) === null) countFor(firing, firing.pages);
     },
     onIncident(incident) {
       // A page to a responder counts for the alert that began the incident.
@@ -86,7 +80,7 @@ export async function readFacts(
     isDelivered: page.result === 'delivered',
     alertnames: [
       ...page.alerts.flatMap(({ labels }) =>
-        respondsTo(labels) === null ? labelValue(labels, 'alertname') : [],
+        incidentOfRequest(labels) === null ? labelValue(labels, 'alertname') : [],
       ),
       ...(alertnames.get(page) ?? []),
     ],

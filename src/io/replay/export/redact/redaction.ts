@@ -13,6 +13,7 @@
  * problem, or `servers.web-1.cpu` and `servers.web-2.cpu` as two problems. Its wait can differ from the original too.
  */
 
+import { incidentOfRequest } from '#base/lib/text/responder-summary.ts';
 import { ADMIN_ACTIONS } from '#commands/cluster/admin.ts';
 import type { Batch } from '#commands/command.ts';
 import { integrationKey, type Config } from '#commands/config/config.ts';
@@ -29,7 +30,6 @@ import { rowsOf } from '#state/store/paged-table.ts';
 import { entries, get } from '#state/store/table.ts';
 import type { Transition } from '#state/transitions.ts';
 import { allChecks, isPlain, levelsOf } from '#views/conditions/check-of-alert.ts';
-import { respondsTo } from '../../incidents/firing.ts';
 import { COMMANDS, Fold, type Folded } from '../../recording/fold.ts';
 import { NotExported } from '../not-exported.ts';
 import { isLeftOut, redactCommand } from './commands.ts';
@@ -149,7 +149,8 @@ export class Redaction {
     const { names, patterns } = this.#context;
     for (const input of this.#inputs) patterns.learnCaptures(input);
     // The pages that add responders come last, because their label `incident` has the fingerprint of another alert.
-    for (const [key, labels] of this.#alerts) if (!respondsTo(labels)) names.learn(key, labels);
+    for (const [key, labels] of this.#alerts)
+      if (!incidentOfRequest(labels)) names.learn(key, labels);
     for (const [key, labels] of this.#alerts) names.learn(key, labels);
     const redacted = redactState(state, this.#context, (command) => this.#config(command));
     this.#before.resumeFrom(index, state);
