@@ -12,7 +12,7 @@ import {
   INCIDENT_LABEL,
   parseIncidentAddress,
 } from '#base/lib/text/incident-id.ts';
-import { TEST_PAGE_SUMMARY } from '#base/lib/text/test-page.ts';
+import { isTestSummary } from '#base/lib/text/test-page.ts';
 import { fingerprint, labelsFrom } from '#commands/labels.ts';
 import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '#commands/on-call/pages.ts';
 import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
@@ -86,7 +86,7 @@ async function postPage(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
     ...(incident === undefined ? [] : [[INCIDENT_LABEL, incident] as const]),
   ]);
   const actor = c.get('actor');
-  const test = page.summary === TEST_PAGE_SUMMARY && { isTest: true as const };
+  const test = isTestSummary(page.summary) && { isTest: true as const };
   const proposed = await node.propose([{ kind: 'page', labels, ...page, ...test, actor }]);
   if (!proposed.ok) return refusalResponse(c, proposed);
   const key = fingerprint(labels);

@@ -45,6 +45,7 @@ const silence = (harness: ApiHarness) =>
 
 it.each([
   [TEST_PAGE_SUMMARY, 10],
+  ['test', 10],
   ['Test cluster is down', 24 * 60],
 ])('a page with the text "%s" expires after %i minutes', async (summary, minutes) => {
   const harness = await firing();
