@@ -86,7 +86,7 @@ export function responderOf(
   { page, timeline }: Request,
   { lines }: IncidentTimeline,
 ): IncidentDocument['responders'][number] {
-  const { acknowledged, end, fingerprint, labels, startedAt } = page;
+  const { acknowledged, closedBy, end, fingerprint, labels, startedAt } = page;
   const texts = textsOf(page);
   const to = labelValue(labels, 'to');
   const askedBy = pageAuthor(texts) ?? 'somebody';
@@ -106,6 +106,11 @@ export function responderOf(
       tell(Date.parse(at), `for the request for help, ${text}`, isTrouble);
   if (acknowledged !== null)
     tell(acknowledged.at, `${acknowledged.by} answered the request for help`);
+  if (end !== null && closedBy !== undefined)
+    tell(
+      end.at,
+      `${closedBy || 'somebody'} ${acknowledged === null ? 'cancelled' : 'closed'} the request for help to ${to}`,
+    );
   const people = peopleOf(page.pages, timeline);
   return {
     fingerprint,

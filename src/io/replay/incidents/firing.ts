@@ -49,6 +49,8 @@ export interface Firing {
   readonly isCarried: boolean;
   /** Null while the alert fires. The cause `unknown` means that the record is lost; `at` is then the last known time. */
   end: { readonly at: number; readonly cause: ResolvedCause | 'unknown' } | null;
+  /** Who has closed the alert, if its last end was a close that may leave the problem. */
+  closedBy?: string | undefined;
   /** How often the alert has resolved briefly and returned. */
   dips: number;
   /** The names of the policies on the alert's routes when it fired, followed by the policies to which it was reassigned. */

@@ -165,7 +165,9 @@ export class IncidentFollower {
         return this.#onFired(event, annex ?? {});
       case 'resolved': {
         const firing = this.#latest.get(event.fingerprint)?.firing;
-        if (firing?.end === null) firing.end = { at: event.at, cause: event.cause };
+        if (firing?.end !== null) return;
+        firing.end = { at: event.at, cause: event.cause };
+        firing.closedBy = event.closedBy?.author;
         return;
       }
       case 'withhold':

@@ -156,6 +156,28 @@ it('lists a responder apart, and changes no figure for the responder', async () 
   );
 });
 
+it('lists the cancellation of a request for help', async () => {
+  const labels = { alertname: 'TocsinPage', id: '1', incident: idOf(down('h1')), to: 'ben' };
+  const page = {
+    labels: labelsFrom(Object.entries(labels)),
+    to: 'ben',
+    summary: 'Help',
+    author: 'ana',
+  };
+  const scenario = company()
+    .at('1:00')
+    .push(down('h1'))
+    .at('2:00')
+    .append({ kind: 'page', ...page });
+
+  scenario
+    .at('3:00')
+    .append({ kind: 'closePage', fingerprint: fingerprintOf(labels), closedBy: 'ana' });
+
+  const document = await documentOf(end(scenario.at('5:00'), down('h1')).wait('1h'));
+  expect(linesOf(document)).toContain('03:00 ana cancelled the request for help to ben');
+});
+
 it('has lines for holds, expired acknowledgements, reassignments, silences and relevant reloads', async () => {
   const reload = (scenario: Scenario, source: string) =>
     scenario.append({
