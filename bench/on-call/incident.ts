@@ -55,6 +55,7 @@ async function bytesOfPage(browser: Browser, address: string): Promise<number> {
   await page.goto(address);
   await page.getByRole('region', { name: 'Timeline' }).waitFor();
   await pause(SETTLE_MS);
+  page.removeAllListeners('requestfinished');
   const bytes = (await Promise.all(sizes.values())).reduce((sum, size) => sum + size);
   await page.close();
   return bytes;
