@@ -233,6 +233,7 @@ export const ACK_OPERATIONS = {
         'group',
         'Lists only the escalations with this group key, and includes their `alerts`.',
       ),
+      inQuery('fingerprint', 'Lists only the escalations of the groups of this alert.'),
       inQuery('alerts', 'If `true`, includes the `alerts` of each escalation.'),
     ],
     answer: json(z.array(escalationSchema)),

@@ -33,6 +33,7 @@ import {
 } from '#service/queries/on-call/acks.ts';
 import { ackRefusal } from '#service/queries/shards/shard-writes.ts';
 import type { Alert, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import { isFiring } from '#views/views.ts';
 import type { Query } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
@@ -60,7 +61,10 @@ export function ackRoutes(serve: Serve, modules: HttpModules): void {
   serve(API.acks.listEscalations, (c) => {
     const group = c.req.query('group');
     const listsAlerts = group !== undefined || c.req.query('alerts') === 'true';
-    return jsonList(c, escalationRows(stateAtTime(modules), group, undefined, listsAlerts));
+    const at = stateAtTime(modules);
+    const fingerprint = c.req.query('fingerprint');
+    const rows = fingerprint ? new Set(get(at.state.alerts, fingerprint)?.groups) : undefined;
+    return jsonList(c, escalationRows(at, group, rows, listsAlerts));
   });
 }
 

@@ -141,6 +141,16 @@ describe('an incident', () => {
   });
 });
 
+it("the escalations can be limited to the groups of one alert, so that an incident's page loads no other storm", async () => {
+  const harness = await outage();
+  const answer = await harness.get(
+    `/tocsin/v1/escalations?alerts=true&fingerprint=${INCIDENT.slice(-16)}`,
+  );
+  expect(answer.json()).toMatchObject([
+    { escalation: 'ops', groupLabels: { alertname: 'HostDown' } },
+  ]);
+});
+
 it('refuses a selection that is ambiguous or malformed, and names the field', async () => {
   const harness = await outage();
   for (const [body, status, text] of [

@@ -94,7 +94,7 @@ function useGroup(fingerprint: string | null): {
   group?: EscalationAnswer | undefined;
   isKnown: boolean;
 } {
-  const path = fingerprint && resource('/escalations', { query: { alerts: true } });
+  const path = fingerprint && resource('/escalations', { query: { alerts: true, fingerprint } });
   const { error, value } = useData(path || null, ['escalations', 'alerts']);
   // An acknowledgement ends the escalation, but its alerts must stay on the page.
   const last = useRef<EscalationAnswer | undefined>(undefined);
