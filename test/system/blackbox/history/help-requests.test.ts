@@ -87,4 +87,11 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1h}]}]`,
   );
   expect(await linkPage()).toContain('The incident is over');
   expect(await openPages()).toEqual([]);
+
+  // The alert returns to its incident, and ben has not answered. The cancelled requests stay closed.
+  await push(host('web-2'));
+  await expect.poll(openPages, { timeout: 6_000 }).toEqual(['ben']);
+  expect(await message('ben', 3)).toMatch(
+    /^\[FIRING:1\] Page from ana to ben: EdgeDown on 2 hosts/,
+  );
 }, 60_000);

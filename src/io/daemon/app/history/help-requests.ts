@@ -1,6 +1,7 @@
 /**
  * On the leader, closes each request for help whose incident has ended. Only the history knows which alerts belong to an
- * incident, so a request goes on paging for as long as the history cannot answer.
+ * incident, so a request goes on paging for as long as the history cannot answer. If an alert returns to the incident, a
+ * request that nobody had acknowledged is made again.
  */
 
 import { runInSlices } from '#base/lib/long-work.ts';
@@ -9,6 +10,9 @@ import { MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
 import type { NodeHandle } from '#base/ports/node.ts';
 import type { Clock, Logger } from '#base/ports/system.ts';
 import { actorOf } from '#commands/actor.ts';
+import { labelPairs, labelsFrom, labelValue } from '#commands/labels.ts';
+import type { OpenPage } from '#commands/on-call/pages.ts';
+import { DIP_MS_MAX } from '#fold/alerting/on-call/dips.ts';
 import { INCIDENT_PATH } from '#service/api/history.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
 import { storedPages } from '#service/queries/on-call/pages.ts';
@@ -41,6 +45,8 @@ interface Request {
   pauseMs: number;
   /** The monotonic time before which the history is not asked again. */
   dueMs: number;
+  /** The page that repeats an unanswered request, if an alert returns before the monotonic time `untilMs`. */
+  repeat?: { readonly command: OpenPage; readonly untilMs: number } | undefined;
 }
 
 export class HelpRequests {
@@ -78,16 +84,38 @@ export class HelpRequests {
     const isFiring = (key: string): boolean =>
       get(node.view().state.alerts, key)?.resolved === false;
     for (const [fingerprint, request] of this.#open) {
-      if (!isFiring(fingerprint)) this.#open.delete(fingerprint);
-      else if (request.witnesses.some(isFiring)) {
+      const { repeat } = request;
+      if (!isFiring(fingerprint)) {
+        if (repeat === undefined || clock.monotonicMs() > repeat.untilMs)
+          this.#open.delete(fingerprint);
+        else if (request.witnesses.some(isFiring) && (await node.propose([repeat.command])).ok)
+          this.#open.delete(fingerprint);
+      } else if (request.witnesses.some(isFiring)) {
         request.pauseMs = LOOK_EVERY_MS;
         request.dueMs = 0;
       } else if (clock.monotonicMs() >= request.dueMs && (await this.#isOver(request))) {
         const actor = actorOf('node', node.status().name);
+        request.repeat = this.#repeatOf(fingerprint);
         // If the proposal fails, the request is still open at a later look.
         await node.propose([{ kind: 'closePage', fingerprint, actor }]);
       }
     }
+  }
+
+  #repeatOf(fingerprint: string): Request['repeat'] {
+    const { clock, node } = this.#modules;
+    const { acks, alerts } = node.view().state;
+    const alert = get(alerts, fingerprint);
+    if (alert?.page === undefined || alert.resolved || get(acks, fingerprint)) return undefined;
+    const others = [...labelPairs(alert.labels)].filter(([name]) => name !== 'id');
+    const command: OpenPage = {
+      kind: 'page',
+      labels: labelsFrom([...others, ['id', fingerprint.slice(-12)]]),
+      summary: labelValue(alert.annotations, 'summary'),
+      actor: actorOf('node', node.status().name),
+      ...alert.page,
+    };
+    return { command, untilMs: clock.monotonicMs() + DIP_MS_MAX };
   }
 
   async #findNew(state: State): Promise<void> {
