@@ -241,6 +241,27 @@ describe.skipIf(CHROMIUM === '')('a page with old data', () => {
     },
   );
 
+  it('Acknowledge on the link of a request for help answers that request while the incident is still loading', async () => {
+    await fire('Asking', SEEN);
+    const incident = incidentAddress(
+      Date.now(),
+      fingerprintOf({ alertname: 'Asking', host: 'web-1' }),
+    );
+    await post('tocsin/v1/pages', { to: 'ana', author: 'ben', summary: 'Join the call', incident });
+    const [request] = await get<AlertAnswer[]>(`api/v2/alerts?filter=incident="${incident}"`);
+    frozen = /history\/incidents\//;
+    await open(incidentOf(request!.labels));
+    await textOf(page.locator('h1')).toContain('Join the call');
+
+    await button('Acknowledge').click();
+
+    const acknowledged = async () =>
+      (await get<AlertAnswer[]>('tocsin/v1/acks'))
+        .filter(({ labels }) => labels['alertname'] === 'Asking' || labels['incident'] === incident)
+        .map(({ labels }) => labels['alertname']);
+    await expect.poll(acknowledged, { timeout: 5_000 }).toEqual(['TocsinPage']);
+  });
+
   it('Acknowledge and Note on an incident cover its present alerts, and no page loads all acknowledgements', async () => {
     const loaded: string[] = [];
     page.on('request', (request) => request.method() === 'GET' && loaded.push(request.url()));
@@ -322,6 +343,23 @@ describe.skipIf(CHROMIUM === '')('a page with old data', () => {
     await fire('Lonely', UNSEEN);
     await page.getByRole('dialog').getByText('all 2 alerts').first().click();
     await expectAll('Lonely', ACKNOWLEDGED);
+  });
+
+  it('the palette counts all alerts that its entry acknowledges, also if an intake gives them the same name', async () => {
+    await fire('Twin', SEEN);
+    for (const id of ['twin-1', 'twin-2']) await post(`in/webhook/${KEY}`, { id, summary: 'Twin' });
+    await open('silences');
+    await page.getByRole('heading', { level: 1 }).waitFor();
+    await page.keyboard.press('Control+k');
+    await page.keyboard.type('ack Twin');
+    const entry = page
+      .getByRole('dialog')
+      .getByText(/all \d alerts/)
+      .first();
+    const promised = await entry.textContent();
+    await entry.click();
+    await expectMessage(page, 'Acknowledged 4 alerts');
+    expect(promised).toContain('all 4 alerts');
   });
 
   it('Escalate beside held alerts covers all held alerts, and leaves the acknowledged alert alone', async () => {

@@ -1,7 +1,7 @@
 /** Builds the entries of the palette from the views, and from the answers of the server. */
 
 import { alertName } from '#base/lib/text/alert-names.ts';
-import { ownerKey, ownerText } from '#base/lib/text/listed-alerts.ts';
+import { nameInList, ownerKey, ownerText } from '#base/lib/text/listed-alerts.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import type { DefinitionKind } from '#service/api/definitions.ts';
 import { waitingForAuthor } from '../../components/account/author.tsx';
@@ -165,7 +165,7 @@ interface Subject extends Required<Pick<Entry, 'detail' | 'id' | 'title'>> {
 function subjectsOf(all: readonly AlertAnswer[]): readonly Subject[] {
   const byName = new Map<string, AlertAnswer[]>();
   for (const alert of all) {
-    const name = alert.labels['alertname'] ?? '';
+    const name = nameInList(alert);
     if (byName.has(name)) byName.get(name)?.push(alert);
     else byName.set(name, [alert]);
   }

@@ -1,6 +1,7 @@
 /** The buttons of an incident's page that change something. Each action names the incident, and the server finds its alerts. */
 
 import { useState } from 'preact/hooks';
+import { isPageByHand } from '#base/lib/text/alert-names.ts';
 import { withAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { missingScopeMessage } from '../../../core/access.ts';
@@ -39,7 +40,9 @@ export function Buttons({ address, hasHistory, linked, live, onChange, title }: 
   );
   const unanswered = [...rows, ...ownPages].filter(isUnacked);
   const isUrgent = unanswered.some(({ standing }) => standing === 'open');
-  const scope = { incident: address };
+  // Until the history answers, a responder sees only the request for help, whose address selects the incident's alerts.
+  const isPageShown = rows.some(({ alert }) => isPageByHand(alert.labels));
+  const scope = isPageShown ? undefined : { incident: address };
   // The user's own request for help is no alert of the incident, so it needs a request of its own.
   const acknowledge = (): void =>
     withAuthor(() => {
