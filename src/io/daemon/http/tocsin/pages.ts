@@ -35,6 +35,7 @@ import {
   storedPages,
   targetProblem,
 } from '#service/queries/on-call/pages.ts';
+import { get } from '#state/store/table.ts';
 import { isFiring } from '#views/views.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { badRequest, problem, refusalResponse, refusedAction } from '../body/responses.ts';
@@ -91,6 +92,12 @@ async function postPage(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   if (!proposed.ok) return refusalResponse(c, proposed);
   const key = fingerprint(labels);
   const at = stateAtTime(modules);
+  if (requestId && get(at.state.alerts, key)?.resolved === true)
+    return problem(
+      c,
+      409,
+      'nobody was paged now: the page of this request has ended; to page again, make a new request',
+    );
   const warnings = await c.get('work').steps(pageWarnings(at, key));
   const onCall = new OnCallNow(at.state, at.now, at.localTimeIn);
   return c.json({

@@ -41,6 +41,8 @@ const NAMED_MAX = 10_000;
 /** An action on an incident waits this long for the history. The browser then acts on the alerts that it shows. */
 const HISTORY_WAIT_MS = 5_000;
 
+const DERIVED_NAMES = ['@state', '@acked', '@receiver'];
+
 const FINGERPRINT = /^[0-9a-f]{16}$/;
 
 const SHAPE = 'write {"alerts": [FINGERPRINT…]} or {"filter": "{a=\\"b\\"}"}, with "author"';
@@ -125,6 +127,11 @@ function readMatchers(selection: AlertSelection, modules: HttpModules): Query<re
     return bad(`incident: ${INCIDENT_ID_HINT}`);
   const conditions: Matcher[] = [];
   for (const { name, operator: op, value } of where) {
+    // No alert has a misspelt name, so `!=` would select every alert.
+    if (name.startsWith('@') && !DERIVED_NAMES.includes(name))
+      return bad(
+        `where[${conditions.length}]: write a label, or one of ${DERIVED_NAMES.join(', ')}`,
+      );
     conditions.push({ name, op, value });
     const fault = op.endsWith('~') ? (regexpFault(value) ?? listFault(conditions)) : null;
     if (fault !== null) return bad(`where[${conditions.length - 1}]: ${fault}`);

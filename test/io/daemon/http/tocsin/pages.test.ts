@@ -67,6 +67,15 @@ it('a repeated request opens no second page, unless its id or its text differs',
   expect(((await harness.get(PAGES)).json() as PageList).pages).toHaveLength(3);
 });
 
+it('a request that is repeated after its page was closed does not claim to page', async () => {
+  const harness = await firing();
+  const body = { ...PAGE, requestId: 'one' };
+  const { fingerprint: key } = (await harness.post(PAGES, body)).json() as OpenedPage;
+  await harness.post('/tocsin/v1/alerts/close', { alerts: [key], author: 'dee' });
+
+  expect((await harness.post(PAGES, body)).status).toBe(409);
+});
+
 describe('POST /escalations/next', () => {
   it('ends the acknowledgement, and answers with the step that was taken', async () => {
     const harness = await firing();

@@ -88,6 +88,8 @@ describe.for([{ group: GROUP }, { incident: INCIDENT }])('an action with %o', (s
     expect(await hostsWhere('@receiver', '=', 'team')).toHaveLength(3);
     const none = await act(harness, 'acks', { ...selection, ...where('@state', '=', 'silenced') });
     expect([none.status, none.json()]).toMatchObject([404, { code: 'not-firing' }]);
+    const misspelt = await act(harness, 'acks', { ...selection, ...where('@ackd', '!=', 'true') });
+    expect(misspelt.status).toBe(400);
   });
 });
 
