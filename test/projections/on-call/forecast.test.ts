@@ -143,6 +143,16 @@ it('says that an alert is held, and tells its quiet message from its later page'
   ]);
 });
 
+it('does not wait for the reminder of a chat that knows the alert already', () => {
+  const labels = critical('Down', { team: 'payments' });
+  const site = siteOf({ ...COMPANY, receiver: 'room' });
+
+  const forecast = forecastIn(site.push(labels).at('2:00'), labels);
+
+  expect(forecast.messages.map(({ receiver }) => receiver)).not.toContain('room');
+  expect(forecast.isComplete).toBe(true);
+});
+
 it('ends after a day if a silence lasts longer', () => {
   const site = siteOf(COMPANY).silence('s', ['alertname=Down'], { until: '48:00:00' });
 

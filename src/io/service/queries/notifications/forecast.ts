@@ -8,6 +8,7 @@
 import { nextCronTime } from '#base/lib/time/cron.ts';
 import { DAY_MS } from '#base/lib/time/durations.ts';
 import type { Command } from '#commands/command.ts';
+import { integrationKey } from '#commands/config/config.ts';
 import { fingerprint, type Labels } from '#commands/labels.ts';
 import { isNotice } from '#commands/notifications/decisions.ts';
 import type { Attempt } from '#commands/notifications/delivery.ts';
@@ -173,13 +174,27 @@ class ForecastRun {
     }
   }
 
+  /** Whether the alert fires already, and one of these integrations got it from the group before the forecast began. */
+  #wasToldBefore(key: string, integrations: readonly string[]): boolean {
+    const { alerts, groups } = this.#at.state;
+    const told = get(groups, key)?.told ?? {};
+    return (
+      get(alerts, this.#fingerprint)?.resolved === false &&
+      integrations.some((each) => told[each]?.firing.includes(this.#fingerprint))
+    );
+  }
+
   /** Whether a group has notified its receiver of the alert, and has taken each step of its policy for the alert. */
   #hasHadRound(key: string): boolean {
     const state = this.#state;
     const group = existing(state.groups, key);
     const routing = routingOf(configOf(state).command.config);
+    const channels = integrationsOf(routing, group.receiver).map((each) =>
+      integrationKey(group.receiver, each),
+    );
     const isReceiverNotified =
-      integrationsOf(routing, group.receiver).length === 0 ||
+      channels.length === 0 ||
+      this.#wasToldBefore(key, channels) ||
       this.#messages.some(({ receiver }) => receiver === group.receiver);
     const isWaiting = Object.keys({ ...group.owed, ...group.held }).length > 0;
     if (!isReceiverNotified || isWaiting) return false;
