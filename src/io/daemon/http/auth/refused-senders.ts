@@ -233,9 +233,11 @@ function keyOf({ address, input, program }: Sender): string {
 
 function refusalText({ owner, reason, sender: { address, input, program } }: Refusals): string {
   const name = PROGRAMS.get(program) ?? 'a sender';
-  const isFormerSecret = owner !== undefined && owner !== program && reason !== 'scope';
-  const sent = isFormerSecret
-    ? `a secret of the ${owner} that is no longer valid`
+  // A known secret may still be valid elsewhere, such as the key of an intake that is sent as a token.
+  const isKnownSecret = owner !== undefined && owner !== program;
+  const isSecretRefused = isKnownSecret && (reason === 'wrong' || reason === 'key');
+  const sent = isSecretRefused
+    ? `a secret of the ${owner} that is not valid here, or no longer valid`
     : REASONS[reason];
   return `${INPUTS[input].what} from ${name} at ${address}, which sends ${sent}`;
 }

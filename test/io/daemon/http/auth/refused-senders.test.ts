@@ -85,6 +85,11 @@ test.each([
     'readings from a sender at 127.0.0.1, which sends credentials that lack the scope',
   ],
   [
+    PUSH,
+    { authorization: `Bearer ${KEY}` },
+    'alerts from a sender at 127.0.0.1, which sends a secret of the intake zabbix that is not valid here, or no longer valid',
+  ],
+  [
     'PUT /v2/alerts/1',
     basic('old-key:'),
     "changes through Hosted Graphite's API from a sender at 127.0.0.1, which sends wrong credentials",
