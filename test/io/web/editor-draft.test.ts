@@ -43,6 +43,8 @@ describe('a draft', () => {
 
   it.each([
     [{ above: 90, severity: 'critical' }, { above: { warning: 70, critical: 90 } }],
+    [{ above: 0 }, { above: { warning: '', critical: 0 } }],
+    [{ below: 1 }, { below: { warning: '', critical: 1 } }],
     [{ above: 90 }, { above: { warning: 70, critical: 90 } }],
     [{ below: 10, labels: { severity: 'P1' } }, { below: { warning: 12, P1: 10 } }],
     [{ above: 80, severity: 'warning' }, { above: { warning: 80, critical: 95 } }],

@@ -134,10 +134,13 @@ export function withLevels(check: Definition): Definition {
   });
 }
 
-/** Returns the single threshold of a check, moved by about a fifth. */
+/** Returns the single threshold of a check, moved by about a fifth. An empty text leaves the choice to the user. */
 function movedThreshold(check: Definition, direction: 'before' | 'beyond'): unknown {
   const bounds = boundsOf(check);
   const [low = 0, high] = bounds.map(({ value }) => Number(value));
+  // Nothing lies before `above: 0` of a count or `below: 1` of a flag, so any proposed warning would always fire.
+  const isAtHealthyValue = high === undefined && low === (bounds[0]?.side === 'above' ? 0 : 1);
+  if (direction === 'before' && isAtHealthyValue) return '';
   const moved = bounds.map(({ side, value }) => {
     // The two ends of `outside` must not cross, so they move by a part of the range between them.
     const distance = Math.abs(high === undefined ? Number(value) : high - low) / 5 || 1;
