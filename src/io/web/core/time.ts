@@ -73,8 +73,9 @@ export function exactText(at: number): string {
   return `${dateText(localTime(at), 'second', NaN)} ${zoneName()}`;
 }
 
-/** Matches a time as the server writes it in a sentence. A time in quotes is a user's value, and does not match. */
-const SERVER_TIME = /(?<![^\s(])\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d)?(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)/g;
+/** Matches a time as the server writes it in a sentence. A user's value in quotes, and an example after "such as", do not match. */
+const SERVER_TIME =
+  /(?<![^\s(])(?<!such as )\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d)?(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)/g;
 
 /** Rewrites the times in a sentence of the server in the zone of all other times on the page. */
 export function inPageZone(text: string): string {
