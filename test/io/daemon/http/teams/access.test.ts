@@ -283,6 +283,7 @@ const ROWS: Readonly<Record<string, Row>> = {
     (_, id) => ({ body: { check: ownedBody('checks', id), from: '-1h' } }),
     503,
   ],
+  'POST /tocsin/v1/alerts/preview': ['readers', answer()],
   'POST /tocsin/v1/schedule-preview': [
     'readers',
     (_, id) => ({ body: { schedule: ownedBody('schedules', id) } }),
