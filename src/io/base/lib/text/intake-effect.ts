@@ -18,7 +18,8 @@ export function effectText({ action, effect }: IntakeEvent): string {
     case 'opened':
       return 'opened an alert';
     case 'updated':
-      if (action === 'close') return 'stopped reporting an alert, without a recovery';
+      if (action === 'close')
+        return 'reported no recovery, so the unanswered alert stays open for one round';
       return action === 'trigger' ? 'repeated an open alert' : 'changed the text of an alert';
     case 'raised':
       return "raised the severity of an alert, or the size of its sender's group";
