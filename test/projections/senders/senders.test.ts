@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { senderOf, withMark, withSender } from '../../../src/commands/input/senders.ts';
 import type { SenderSignal, SenderTerms } from '../../../src/commands/input/senders.ts';
 import { alertTexts } from '../../../src/io/base/template/alert-texts.ts';
-import { heldText as heldEventText } from '../../../src/io/replay/timeline/events/senders.ts';
-import { heldText, senderRows } from '../../../src/io/service/queries/shards/senders.ts';
+import { detailText } from '../../../src/io/replay/timeline/timeline-event.ts';
+import { forwardHoldText, senderRows } from '../../../src/io/service/queries/shards/senders.ts';
 import { auditEvents } from '../../../src/projections/fold/state/audit.ts';
 import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { config, route } from '../../support/scenario-config.ts';
@@ -74,7 +74,7 @@ describe('a dead shard', () => {
       .stop('b')
       .run(10);
     const reasons = [...entries(scenario.state.alerts)].map(([, row]) =>
-      heldText(scenario.state, row),
+      forwardHoldText(scenario.state, row),
     );
     expect(reasons.filter((text) => text?.includes('b is down'))).toHaveLength(2);
     scenario.start(['b'], ['a', 'b']).run(1).forward('b', 'Still').run(5);
@@ -193,6 +193,8 @@ describe('an alert that no shard raises after a resize', () => {
     const held = (scenario: Shards): readonly string[] => scenario.run(5).timeline('held');
     expect(held(withAlert().start(['b'], ['b', 'a']))).toEqual(['4:00 held Gone for b, moving']);
     expect(held(withAlert().stop('b'))).toEqual(['4:00 held Gone for b']);
-    expect(heldEventText({ sender: 'b', isMoving: true })).toContain('may be moving');
+    expect(detailText({ what: 'held', labels: [], sender: 'b', isMoving: true })).toContain(
+      'may be moving',
+    );
   });
 });
