@@ -12,6 +12,7 @@ function noticeIn(schedule: string) {
     group: 'shift:{}',
     reason: 'shift',
     onCall: { schedule, person: 'ana', shift: { kind: 'upcoming', period } },
+    alerts: [],
     episodes: [],
     firing: [],
     resolved: [],
