@@ -251,7 +251,7 @@ describe.skipIf(CHROMIUM === '')('a page with old data', () => {
     const [request] = await get<AlertAnswer[]>(`api/v2/alerts?filter=incident="${incident}"`);
     frozen = /history\/incidents\//;
     await open(incidentOf(request!.labels));
-    await textOf(page.locator('h1')).toContain('Join the call');
+    await textOf(page.locator('h1')).toContain('Page from ben to ana');
 
     await button('Acknowledge').click();
 
@@ -259,7 +259,8 @@ describe.skipIf(CHROMIUM === '')('a page with old data', () => {
       (await get<AlertAnswer[]>('tocsin/v1/acks'))
         .filter(({ labels }) => labels['alertname'] === 'Asking' || labels['incident'] === incident)
         .map(({ labels }) => labels['alertname']);
-    await expect.poll(acknowledged, { timeout: 5_000 }).toEqual(['TocsinPage']);
+    await expect.poll(acknowledged).toEqual(['TocsinPage']);
+    await post('tocsin/v1/alerts/close', { alerts: [request!.fingerprint], author: 'ben' });
   });
 
   it('Acknowledge and Note on an incident cover its present alerts, and no page loads all acknowledgements', async () => {
@@ -360,6 +361,7 @@ describe.skipIf(CHROMIUM === '')('a page with old data', () => {
     await entry.click();
     await expectMessage(page, 'Acknowledged 4 alerts');
     expect(promised).toContain('all 4 alerts');
+    await post('tocsin/v1/alerts/close', { filter: '{intake="probes"}', author: 'ben' });
   });
 
   it('Escalate beside held alerts covers all held alerts, and leaves the acknowledged alert alone', async () => {
