@@ -182,8 +182,8 @@ describe.skipIf(CHROMIUM === '')('a page with old data', () => {
   };
 
   /**
-   * Opens a page on two alerts, and lets two more alerts join them unseen. Two further alerts must stay untouched: one that
-   * the list's filter hides, and one of another policy.
+   * Opens a page on two alerts, and lets two more alerts join them unseen. Two further alerts must stay untouched: an alert
+   * that the list's filter hides, and an alert of another policy.
    */
   async function openOld(view: 'group' | 'incident', isBens = false): Promise<string> {
     const name = `Down${++names}`;

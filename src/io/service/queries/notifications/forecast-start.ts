@@ -104,7 +104,7 @@ function* withTimersOf(
     scheduleTimers: {},
     reviewTimers: {},
   };
-  // A kept state is one whose windows of readings no later entry changes. A forecast reads no window, so it needs no copies.
+  // In a kept state, no later entry changes the windows of readings. A forecast reads no window, so it needs no copies.
   return { state: copy as KeptState, openAttempts };
 }
 
